@@ -16,13 +16,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntToLongFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// Describes the cluster from this node's copy of the metadata and its peers' reports.
 ///
 /// @threads safe
 record Status(Replicas replicas, Peers peers, Formation formation) {
+  private static final String PAUSED = "rows paused";
+
   private Layout layout() {
     return replicas.first().data().layout();
   }
@@ -161,18 +163,18 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
   }
 
   /// @param copying returns the bytes of a migration's current chunk
-  LayoutStatus describe(IntToLongFunction copying) {
+  LayoutStatus describe(ToLongFunction<Layout.Migration> copying) {
     Layout layout = layout();
     List<LayoutStatus.Move> moves = new ArrayList<>();
     SlotMap rows = SlotMap.read(replicas.first().data().store());
-    layout
-        .migrations()
-        .forEach(each -> moves.add(describe(each, copying.applyAsLong(each.id()), rows)));
+    layout.migrations().forEach(each -> moves.add(describe(each, copying.applyAsLong(each), rows)));
     if (rows != SlotMap.INITIAL) {
-      Strays.of(layout, rows).forEach(each -> moves.add(describe(each, 0, rows)));
+      Strays.of(layout, rows)
+          .forEach(each -> moves.add(describe(each, copying.applyAsLong(each), rows)));
     }
     List<LayoutStatus.Wait> waits = new ArrayList<>();
-    if (!moves.isEmpty()) {
+    boolean moving = moves.stream().anyMatch(move -> !move.state().equals(PAUSED));
+    if (moving) {
       waits.addAll(
           peers
               .leader(0)
@@ -191,7 +193,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
             .toList(),
         peers.members().stream().map(this::describe).toList(),
         moves,
-        !moves.isEmpty() || !layout.leaving().isEmpty() || !waits.isEmpty(),
+        moving || !layout.leaving().isEmpty() || !waits.isEmpty(),
         new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()),
         waits);
   }
@@ -210,7 +212,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         report.map(Report::keys).orElse(List.of()));
   }
 
-  private static LayoutStatus.Move describe(Layout.Migration move, long chunkBytes, SlotMap rows) {
+  private LayoutStatus.Move describe(Layout.Migration move, long chunkBytes, SlotMap rows) {
     return new LayoutStatus.Move(
         move.id(),
         move.first(),
@@ -218,11 +220,14 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         move.from(),
         move.to(),
         move.next() - move.first(),
-        move.bytes() + (move.stage() == Layout.Stage.COPYING ? chunkBytes : 0),
+        move.bytes() + (move.id() == 0 || move.stage() == Layout.Stage.COPYING ? chunkBytes : 0),
         state(move, rows));
   }
 
-  private static String state(Layout.Migration move, SlotMap rows) {
+  private String state(Layout.Migration move, SlotMap rows) {
+    if (move.id() == 0 && Strays.isPaused(layout(), move)) {
+      return PAUSED;
+    }
     if (move.id() == 0
         || (move.stage() == Layout.Stage.COPYING
             && rows != SlotMap.INITIAL

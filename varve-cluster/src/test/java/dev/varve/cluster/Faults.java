@@ -16,6 +16,9 @@ import java.util.stream.IntStream;
 
 /// Injects one fault at a time into a healthy cluster, and repairs it.
 record Faults(ProcessCluster cluster, Workload workload, Random random) {
+  /// From the end of a fault until all nodes are healthy and every register takes writes.
+  private static final Duration RECOVERY_MAX = Duration.ofSeconds(30 * NodeMain.SLOWDOWN);
+
   /// A kind of fault. Every kill also loses the node's unsynced commits.
   enum Kind {
     KILL(2),
@@ -63,6 +66,13 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
       }
     }
     cluster.heal();
+    long healed = System.nanoTime();
+    var _ = cluster.awaitHealthy();
+    IntStream.range(0, Workload.KEYS).forEach(key -> workload.writeThrough(cluster.members, key));
+    Duration recovery = Duration.ofNanos(System.nanoTime() - healed);
+    assertTrue(
+        recovery.compareTo(RECOVERY_MAX) <= 0,
+        () -> "recovering from " + kind + " took " + recovery);
   }
 
   private void restartAfter(int victim, Runnable stop) {

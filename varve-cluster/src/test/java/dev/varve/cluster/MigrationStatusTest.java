@@ -63,4 +63,43 @@ final class MigrationStatusTest {
       }
     }
   }
+
+  @Test
+  void stray_rows_show_their_progress_and_can_be_paused(@TempDir Path root) throws SQLException {
+    Tuning patient =
+        new Tuning(Duration.ofSeconds(5), Duration.ofSeconds(5), ByteSize.ofMebibytes(64));
+    try (TestCluster cluster = new TestCluster(root, patient)) {
+      cluster.sql = true;
+      cluster.memory = "48MiB";
+      cluster.add(0, false);
+      cluster.awaitHealthy(1);
+      cluster.rebalance("SHARDS 2");
+      ClusterNode node = cluster.node(0);
+      String url =
+          "jdbc:postgresql://%s:%d/varve?user=default&sslmode=disable"
+              .formatted(Nodes.HOST, node.pgPort().orElseThrow());
+      try (Connection client = DriverManager.getConnection(url)) {
+        assertEquals("OK", cluster.call(0, "CLUSTER MIGRATIONRATE 65536"));
+        SqlNodes.run(
+            client, "CREATE TABLE t AS SELECT generate_series(1, 10000) id, repeat('x', 500)");
+        SqlNodes.run(client, "ALTER TABLE t DISTRIBUTE BY (id)");
+        Nodes.await(
+            () -> node.layout().toString(),
+            () ->
+                node.layout().migrations().stream()
+                    .anyMatch(move -> move.id() == 0 && move.bytesCopied() > 0));
+
+        assertEquals("OK", cluster.call(0, "CLUSTER CANCEL"));
+        assertEquals("OK", cluster.call(0, "CLUSTER MIGRATIONRATE 100000000"));
+        cluster.awaitBalanced();
+        assertEquals(
+            List.of("rows paused", "rows paused"),
+            node.layout().migrations().stream().map(LayoutStatus.Move::state).toList());
+
+        cluster.rebalance("SHARDS 2");
+        assertEquals(List.of(), node.layout().migrations());
+        assertEquals("10000", SqlNodes.run(client, "SELECT count(*) FROM t"));
+      }
+    }
+  }
 }

@@ -13,7 +13,7 @@ import java.util.logging.Logger;
 /// The process of a node under test. It ends with its standard input, so none outlives its test.
 final class NodeMain {
   /// Stretches the timeouts, for a machine that is too busy to keep a leader.
-  private static final long SLOWDOWN = Long.getLong("varve.slowdown", 1);
+  static final long SLOWDOWN = Long.getLong("varve.slowdown", 1);
 
   private static final Logger RAFT_LOG = Logger.getLogger("com.alipay");
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// Up to five nodes as processes in 256 MiB heaps. The first three start as voters.
 final class ProcessCluster implements AutoCloseable {
   static final int CAPACITY = 5;
+  static final String OWN_CLASSES = System.getProperty("java.class.path");
 
   /// Starts faster and uses less CPU time than the default JVM.
   static final String LIGHT =
@@ -41,6 +42,9 @@ final class ProcessCluster implements AutoCloseable {
               + " -XX:-UseDynamicNumberOfCompilerThreads -Dio.netty.leakDetection.level=disabled");
 
   final List<Integer> members = new CopyOnWriteArrayList<>(List.of(0, 1, 2));
+
+  /// What a node runs at its next start.
+  String classPath;
 
   private final Path root;
   private final String jvmFlags;
@@ -58,6 +62,13 @@ final class ProcessCluster implements AutoCloseable {
   /// @param pgPorts for each node that serves the PostgreSQL protocol
   ProcessCluster(Path root, String jvmFlags, @Nullable Bug bug, List<Integer> pgPorts)
       throws IOException {
+    this(root, jvmFlags, bug, pgPorts, OWN_CLASSES);
+  }
+
+  ProcessCluster(
+      Path root, String jvmFlags, @Nullable Bug bug, List<Integer> pgPorts, String classPath)
+      throws IOException {
+    this.classPath = classPath;
     this.pgPorts = pgPorts;
     this.root = root;
     this.jvmFlags = jvmFlags;
@@ -106,7 +117,9 @@ final class ProcessCluster implements AutoCloseable {
       routes.put(settings.get(peer).peerPort(), link(node, peer).port());
     }
     String flags = jvmFlags + (node < pgPorts.size() ? " -Dpg.port=" + pgPorts.get(node) : "");
-    processes.put(node, spawn(command(directory, flags, routes, bug), log));
+    List<String> command = command(directory, flags, routes, bug);
+    command.set(command.indexOf("-cp") + 1, classPath);
+    processes.put(node, spawn(command, log));
   }
 
   /// Runs a new cluster with the same key at the peer address of a stopped node, until that node is

@@ -37,6 +37,7 @@ class ArchitectureTest {
           "storage.spatial",
           "storage.search",
           "storage.statistics",
+          "storage.transfer",
           "storage.remote",
           "storage.changes",
           "storage.write",

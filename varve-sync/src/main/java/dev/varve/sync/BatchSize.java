@@ -20,6 +20,7 @@ final class BatchSize {
   }
 
   long bytes() {
+    assert bytes >= MIN && bytes <= limit && limit <= MAX : "a batch could exceed a message";
     return bytes;
   }
 

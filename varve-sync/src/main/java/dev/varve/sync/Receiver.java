@@ -157,6 +157,8 @@ final class Receiver {
 
   private Messages.Welcome welcome(StatementContext context, boolean sweep) {
     DevicePosition position = new DevicePosition(context, shape);
+    assert position.get("session") != 0 && position.get("stream") != 0
+        : "welcomed a device without a session";
     DevicePosition source = DevicePosition.source(context, shape);
     return new Messages.Welcome(
         position.get("session"),

@@ -220,6 +220,7 @@ public final class Controller {
   }
 
   private List<String> plan(Layout base, Layout.Draft draft, int shards, int replicas) {
+    draft.straysPaused = false;
     draft.replicas = replicas == 0 ? draft.replicas : replicas;
     Planner planner = new Planner(base, draft, host, this::state);
     if (shards != 0) {
@@ -247,6 +248,7 @@ public final class Controller {
                   .anyMatch(each -> each.next() <= lastSlot && each.last() >= firstSlot)) {
             throw new UsageException("these slots, or too many others, are already migrating");
           }
+          draft.straysPaused = false;
           for (LayoutStatus.Range range : draft.slots) {
             if (range.shard() != to && range.first() <= lastSlot && range.last() >= firstSlot) {
               draft.queue(
@@ -263,6 +265,8 @@ public final class Controller {
   public void cancelMigrations() {
     edit(
         draft -> {
+          draft.straysPaused =
+              host.rows().filter(rows -> !Strays.of(layout(), rows).isEmpty()).isPresent();
           draft.migrations.removeIf(each -> each.stage() == Layout.Stage.QUEUED);
           draft.migrations.replaceAll(
               each ->

@@ -129,6 +129,7 @@ final class Mover {
   private boolean isStillStray() {
     Layout layout = controller.layout();
     return !movers.isInTheWay(migration)
+        && !Strays.isPaused(layout, migration)
         && (!migration.hasSlots()
             || Layout.slotsOf(layout.slots(), migration.to()).nextClearBit(migration.first())
                 > migration.last());
@@ -216,10 +217,22 @@ final class Mover {
   }
 
   private void stepRows(RowSteps steps, BooleanSupplier wanted) {
-    long began = tasks.nanoTime();
-    CompletableFuture<Long> step = tasks.done(steps.next());
+    AtomicLong began = new AtomicLong(tasks.nanoTime());
+    CompletableFuture<Long> step =
+        tasks.done(
+            steps.next(
+                (bytes, mayRest) -> {
+                  copied.addAndGet(bytes);
+                  throttle(
+                      bytes,
+                      movers.hasClients() ? Pace.restAfterCopy(tasks.nanoTime() - began.get()) : 0,
+                      () -> wanted.getAsBoolean() && mayRest.getAsBoolean());
+                  began.set(tasks.nanoTime());
+                  return movers.mayRun() && wanted.getAsBoolean();
+                }));
     long now = tasks.nanoTime();
-    long rest = Pace.restAfterRows(now - began, movers.withRows(), host.layout().shards().size());
+    long rest =
+        Pace.restAfterRows(now - began.get(), movers.withRows(), host.layout().shards().size());
     boolean hasClients = movers.hasClients();
     if (!hasClients) {
       pace.ignoreOwnCommits(now);

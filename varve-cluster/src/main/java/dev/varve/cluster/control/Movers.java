@@ -57,9 +57,11 @@ public final class Movers implements AutoCloseable {
   }
 
   /// Returns the bytes that the current attempt of a migration has copied.
-  public long copied(int migration) {
+  public long copied(Layout.Migration migration) {
     return running.stream()
-        .filter(mover -> mover.migration().id() == migration)
+        .filter(mover -> mover.migration().id() == migration.id())
+        // Those of stray rows share an id, and lose their first slots as they proceed.
+        .filter(mover -> migration.id() != 0 || mover.migration().last() == migration.last())
         .mapToLong(Mover::copied)
         .sum();
   }
@@ -121,6 +123,8 @@ public final class Movers implements AutoCloseable {
   private synchronized void start() {
     if (mayRun()) {
       for (Layout.Migration move : startable()) {
+        assert running.stream().noneMatch(other -> other.migration().sharesShardWith(move))
+            : "a shard is in two migrations";
         Mover mover = new Mover(this, move);
         running.add(mover);
         tasks.execute(() -> work(mover));
@@ -150,7 +154,9 @@ public final class Movers implements AutoCloseable {
     host.rows()
         .ifPresent(
             rows -> {
-              queue.addAll(Strays.of(layout, rows));
+              Strays.of(layout, rows).stream()
+                  .filter(stray -> !Strays.isPaused(layout, stray))
+                  .forEach(queue::add);
               queue.addAll(Strays.dismissals(layout, rows));
             });
     return queue;

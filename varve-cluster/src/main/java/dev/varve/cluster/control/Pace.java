@@ -45,6 +45,11 @@ final class Pace {
     return nanos * (2L * turns - 1);
   }
 
+  /// Returns how long to rest for clients after copying rows, which takes only their CPU time.
+  static long restAfterCopy(long nanos) {
+    return nanos / 4;
+  }
+
   /// Notes a step of rows in an idle cluster. The shards take its commits for those of a client.
   void ignoreOwnCommits(long now) {
     ignoresUntil = now + ClientLatency.IDLE_NANOS;

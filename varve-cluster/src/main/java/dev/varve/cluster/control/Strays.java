@@ -35,6 +35,12 @@ public final class Strays {
     return found;
   }
 
+  /// Returns whether one of these migrations has been cancelled. Rows always leave a shard that is
+  /// being deleted.
+  public static boolean isPaused(Layout layout, Layout.Migration stray) {
+    return layout.straysPaused() != null && !layout.isLeaving(stray.from());
+  }
+
   /// Returns a migration without slots for each leaving shard that still has the empty tables. It
   /// counts as begun, because it does not need the shard to be ready.
   static List<Layout.Migration> dismissals(Layout layout, SlotMap rows) {

@@ -168,6 +168,8 @@ final class Proposer implements Committer {
 
   /// Adds changes to the last round of a queue, or to a new one if that is full.
   private Round merge(Deque<Round> queue, List<Change> changes, long bytes) {
+    assert Thread.holdsLock(this) && (active == null || !queue.contains(active))
+        : "changed a round in flight";
     if (queue.isEmpty() || queue.getLast().bytes + bytes > MERGED_BYTES_MAX) {
       queue.add(new Round());
     }

@@ -106,6 +106,7 @@ final class ShardMachine extends StateMachineAdapter {
         bytesSinceSnapshot.addAndGet((long) entries.getData().remaining() + ENTRY_OVERHEAD);
         if (entries.getIndex() > data.applied()) {
           apply(entries.getIndex(), entries.getData(), (Proposer.Round) entries.done());
+          assert data.applied() == entries.getIndex() : "an entry was applied in part";
         }
       }
       afterEntries.run();

@@ -73,6 +73,9 @@ final class Mirror {
             throw new IllegalStateException("a leader changed");
           }
           Step step = decide.apply(current);
+          assert step.next.token() >= current.token() : "accepted an earlier turn";
+          assert step.next.head() <= step.next.tail() && step.next.tail() >= current.tail()
+              : "a chunk of the inbox could be numbered twice";
           List<Change> changes = new ArrayList<>(step.changes);
           changes.add(marker.save(step.next));
           return Calls.await(

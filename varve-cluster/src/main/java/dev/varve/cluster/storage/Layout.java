@@ -1,5 +1,6 @@
 package dev.varve.cluster.storage;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The replicated description of a cluster's shards. It is one value in shard 0.
@@ -23,6 +25,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param slots covers all slots, in order
 /// @param migrations in order of arrival; those under way share no shard
 /// @param leaving the nodes to remove once they have no seat
+/// @param straysPaused true if a cancellation has stopped the rows that are away from their keys,
+///   and otherwise absent
 public record Layout(
     int format,
     int nextShard,
@@ -32,7 +36,8 @@ public record Layout(
     List<Shard> shards,
     List<LayoutStatus.Range> slots,
     List<Migration> migrations,
-    List<Integer> leaving) {
+    List<Integer> leaving,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean straysPaused) {
   private static final int FORMAT = 1;
 
   /// The layout of a cluster without data shards.
@@ -46,7 +51,8 @@ public record Layout(
           List.of(),
           List.of(new LayoutStatus.Range(0, Slots.COUNT - 1, 0)),
           List.of(),
-          List.of());
+          List.of(),
+          null);
 
   /// A replica's place on a node. Its id is its Raft name and is never reused, so a node that gets
   /// a shard back cannot answer for the replica that it deleted.
@@ -188,6 +194,8 @@ public record Layout(
   public Layout edit(Consumer<Draft> change) {
     Draft draft = new Draft(this);
     change.accept(draft);
+    assert coversAllSlots(draft.slots) : "a slot has no shard, or two: " + draft.slots;
+    assert draft.nextId >= nextId && draft.nextShard >= nextShard : "an id could be used twice";
     return new Layout(
         FORMAT,
         draft.nextShard,
@@ -197,7 +205,19 @@ public record Layout(
         List.copyOf(draft.shards.values()),
         List.copyOf(draft.slots),
         List.copyOf(draft.migrations),
-        List.copyOf(draft.leaving));
+        List.copyOf(draft.leaving),
+        draft.straysPaused ? true : null);
+  }
+
+  private static boolean coversAllSlots(List<LayoutStatus.Range> ranges) {
+    int next = 0;
+    for (LayoutStatus.Range range : ranges) {
+      if (range.first() != next || range.last() < next) {
+        return false;
+      }
+      next = range.last() + 1;
+    }
+    return next == Slots.COUNT;
   }
 
   /// A layout that is being changed.
@@ -210,6 +230,7 @@ public record Layout(
     public final List<LayoutStatus.Range> slots;
     public final List<Migration> migrations;
     public final Set<Integer> leaving;
+    public boolean straysPaused;
 
     private Draft(Layout base) {
       nextShard = base.nextShard;
@@ -220,6 +241,7 @@ public record Layout(
       slots = new ArrayList<>(base.slots);
       migrations = new ArrayList<>(base.migrations);
       leaving = new TreeSet<>(base.leaving);
+      straysPaused = base.straysPaused != null;
     }
 
     public void put(Shard shard) {

@@ -112,6 +112,10 @@ public final class RaftLog implements LogStorage {
 
   @Override
   public int appendEntries(List<LogEntry> entries) {
+    assert entries.isEmpty()
+            || entries.getLast().getId().getIndex() - entries.getFirst().getId().getIndex()
+                == entries.size() - 1
+        : "appended entries with a gap";
     WriteBatch batch = new WriteBatch();
     for (LogEntry entry : entries) {
       byte[] encoded = V2Encoder.INSTANCE.encode(entry);

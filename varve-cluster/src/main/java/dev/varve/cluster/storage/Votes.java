@@ -51,6 +51,7 @@ public final class Votes implements RaftMetaStorage {
 
   @Override
   public boolean setTermAndVotedFor(long changed, PeerId candidate) {
+    assert changed >= term : "the Raft term fell";
     term = changed;
     return store.write(
         new WriteBatch()

@@ -27,10 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a cluster's node runs a command, coordinates it, redirects it, or holds it.
 ///
-/// @threads the shard's thread only
+/// @threads the shard's thread only, except for [#presumedHome] and [#within]
 final class Routing {
   /// Most clients do not retry `CLUSTERDOWN`, so commands wait this long for a leader.
   private static final long HOLD_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -173,9 +174,9 @@ final class Routing {
       return Route.ANYWHERE;
     }
     boolean writes = (exec && multi != null) ? multi.writes() : entry.command().has(Flag.WRITE);
-    String refusal = writes ? sharding.writeRefusal() : null;
+    Route refusal = refusal(writes);
     if (refusal != null) {
-      return new Route.Refused(refusal);
+      return refusal;
     }
     if (exec && multi != null) {
       return decideExec(session, multi, sharded);
@@ -313,15 +314,7 @@ final class Routing {
     Partition partition = partitions.get(shard);
     if (partition != null && (partition.leads() || (stale && sharding.isFresh(shard)))) {
       partition.enter();
-      for (byte[] key : keys) {
-        if (!partition.isAvailable(key)) {
-          return Route.WAIT;
-        }
-      }
-      if (!keys.isEmpty()) {
-        partition.count(keys.getFirst());
-      }
-      return new Route.Local(partition);
+      return inEntered(partition, keys);
     }
     String leader = sharding.remoteLeader(shard);
     if (leader != null) {
@@ -332,6 +325,35 @@ final class Routing {
         ? Route.WAIT
         : new Route.Refused(
             "CLUSTERDOWN the command had no effect: this node cannot reach a leader");
+  }
+
+  private @Nullable Route refusal(boolean writes) {
+    String refusal = writes ? sharding.writeRefusal() : null;
+    return refusal == null ? null : new Route.Refused(refusal);
+  }
+
+  private static Route inEntered(Partition partition, List<byte[]> keys) {
+    for (byte[] key : keys) {
+      if (!partition.isAvailable(key)) {
+        return Route.WAIT;
+      }
+    }
+    if (!keys.isEmpty()) {
+      partition.count(keys.getFirst());
+    }
+    return new Route.Local(partition);
+  }
+
+  /// Returns this node's replica of the shard to which the layout gives some keys, or null.
+  @Nullable Partition presumedHome(List<byte[]> keys) {
+    return keys.isEmpty() ? null : partitions.get(sharding.shardOf(slotOf(keys)));
+  }
+
+  /// Routes a data command on a shard's own evaluator, which cannot look at other shards. Unless
+  /// the result is local, the node's evaluator must decide.
+  Route within(Partition entered, CommandTable.Entry entry, List<byte[]> keys) {
+    Route refusal = refusal(entry.command().has(Flag.WRITE));
+    return refusal != null ? refusal : entered.stillLeads() ? inEntered(entered, keys) : Route.WAIT;
   }
 
   static boolean isRedirection(Reply reply) {

@@ -4,7 +4,6 @@ import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Flag;
 import dev.varve.server.config.Setting;
-import dev.varve.server.datatype.Slots;
 import dev.varve.server.partition.Partition;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.tuning.Shortcut;
@@ -46,7 +45,7 @@ final class ShardTurn {
   void expect(Args request) {
     expected =
         partitions.isSharded() && !service.isRunningScript()
-            ? shardOf(keys(service.commands.find(request), request))
+            ? routing().presumedHome(keys(service.commands.find(request), request))
             : null;
   }
 
@@ -132,26 +131,25 @@ final class ShardTurn {
       return null;
     }
     List<byte[]> keys = keys(entry, args);
-    Partition home = shardOf(keys);
+    Partition home = routing().presumedHome(keys);
     if (home != here) {
       return home;
     }
     User user = service.users.cached(session.user);
-    boolean writes = entry.command().has(Flag.WRITE);
-    if (user == null
-        || user.check(entry.command(), args) != null
-        || !here.stillLeads()
-        || (writes && partitions.sharding().writeRefusal() != null)) {
+
+    if (user == null || user.check(entry.command(), args) != null) {
       return null;
     }
     for (byte[] key : keys) {
-      if (!here.isAvailable(key) || service.blocking.isAwaitedAnywhere(key)) {
+      if (service.blocking.isAwaitedAnywhere(key)) {
         return null;
       }
     }
-    here.count(keys.getFirst());
+    if (!(routing().within(here, entry, keys) instanceof Route.Local route)) {
+      return null;
+    }
     Call call = new Call(session, entry, session.takeRequest());
-    call.route = new Route.Local(here);
+    call.route = route;
     session.heldSince = 0;
     dispatcher.dispatchInShard(call);
     return here;
@@ -168,9 +166,7 @@ final class ShardTurn {
         : List.of();
   }
 
-  private @Nullable Partition shardOf(List<byte[]> keys) {
-    return keys.isEmpty()
-        ? null
-        : partitions.get(partitions.sharding().shardOf(Slots.of(keys.getFirst())));
+  private Routing routing() {
+    return Objects.requireNonNull(service.routing);
   }
 }

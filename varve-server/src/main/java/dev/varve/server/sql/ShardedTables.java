@@ -160,8 +160,13 @@ public final class ShardedTables implements AutoCloseable {
 
     @Override
     public CompletableFuture<Long> next() {
+      return next((_, _) -> true);
+    }
+
+    @Override
+    public CompletableFuture<Long> next(RowMigration.Pacer pacer) {
       try {
-        return CompletableFuture.supplyAsync(this::step, workers);
+        return CompletableFuture.supplyAsync(() -> step(pacer), workers);
       } catch (RejectedExecutionException stopping) {
         return CompletableFuture.failedFuture(stopping);
       }
@@ -175,7 +180,7 @@ public final class ShardedTables implements AutoCloseable {
           : begun == null ? null : begun.waitsFor();
     }
 
-    private long step() {
+    private long step(RowMigration.Pacer pacer) {
       RowMover mover = service.openMover();
       if (mover == null) {
         throw ReplicatedStorage.deposed();
@@ -185,7 +190,7 @@ public final class ShardedTables implements AutoCloseable {
         migration = mover.migrate(slots, to);
       }
       try {
-        return Math.max(0, requireNonNull(migration).step());
+        return Math.max(0, requireNonNull(migration).step(pacer));
       } catch (RuntimeException | Error e) {
         boolean passing = e instanceof SqlException sql && sql.code().matches("40...|55P03|57P01");
         if (!passing && !closed && service.isLeader() && !lastFailure.equals(e.toString())) {

@@ -13,7 +13,7 @@ public final class TableCheck {
   /// Blocks until all tables are checked. A node that does not run SQL returns only a notice.
   public static TableVerifier.Report run(SqlService service) {
     try {
-      return service.tables().database().verify();
+      return service.tables().database().verifyAllShards();
     } catch (SqlException e) {
       String message = "SQL indexes were not checked: " + e.reason();
       if (e.state() != SqlState.READ_ONLY_SQL_TRANSACTION) {

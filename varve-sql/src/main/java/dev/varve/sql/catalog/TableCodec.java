@@ -127,11 +127,14 @@ public final class TableCodec {
   }
 
   static void writeSpace(Writer out, Space space) {
-    out.id(1, space.id()).number(2, space.engine().code()).flag(3, space.columnar());
+    out.id(1, space.id())
+        .number(2, space.engine().code())
+        .flag(3, space.columnar())
+        .flag(4, space.banded());
   }
 
   static Space readSpace(Reader in) {
-    return new Space(in.integer(1), TableEngine.ofCode(in.integer(2)), in.flag(3));
+    return new Space(in.integer(1), TableEngine.ofCode(in.integer(2)), in.flag(3), in.flag(4));
   }
 
   private static void writeColumn(Writer out, Column column) {

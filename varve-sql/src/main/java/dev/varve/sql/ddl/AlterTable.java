@@ -267,7 +267,15 @@ final class AlterTable {
     boolean columnar = draft.series != null || TableOptions.isColumnar(options, draft.columnar);
     boolean moves = Distributing.alter(draft, options);
     boolean becomesSeries = draft.series != null && draft.original.series() == null;
-    if (engine == draft.space.engine() && columnar == draft.columnar && !moves && !becomesSeries) {
+    boolean rebands =
+        Distributing.alterBands(draft, options, columnar && draft.series == null, moves);
+    boolean keepsRows =
+        engine == draft.space.engine() && columnar == draft.columnar && !moves && !becomesSeries;
+    if (keepsRows && !rebands) {
+      draft.save();
+    } else if (keepsRows && ddl.editor().admitsWriters()) {
+      draft.replaceSpaces(engine, false);
+      ddl.editor().convert(draft.original, draft.build());
       draft.save();
     } else {
       draft.storeByColumn(columnar);

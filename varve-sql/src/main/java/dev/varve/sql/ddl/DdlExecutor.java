@@ -1,6 +1,7 @@
 package dev.varve.sql.ddl;
 
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Index;
@@ -306,6 +307,12 @@ public final class DdlExecutor {
           && plain.bound() == null
           && !Parents.isInFamily(ddl.schema(), plain)) {
         ddl.editor().admitWriters(plain);
+      } else if (alone
+          && LockLevels.onlyChangesBands(alter)
+          && entry != null
+          && entry.definition() instanceof Table spread
+          && Distribution.of(spread) != null) {
+        ddl.editor().admitWritersOnAllShards(spread);
       }
       Table table = ddl.lock(name);
       if (Parents.isInFamily(ddl.schema(), table)) {

@@ -12,6 +12,8 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.SettingTable;
+import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.Storage;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -35,7 +37,59 @@ final class Distributing {
   private static final String REPLICATED = "replicated";
   private static final String SLOT_INDEX = "slot_index";
 
+  static final String CONTIGUOUS = "contiguous";
+
   private Distributing() {}
+
+  /// Returns whether a table gets bands if the options give it a distribution column.
+  ///
+  /// @param byColumn whether it is a column table other than a time series
+  static boolean isContiguous(DdlContext ddl, Map<String, String> options, boolean byColumn) {
+    return isContiguous(
+        ddl,
+        options,
+        columnOf(options) != null && !byColumn,
+        ddl.statement().role() == ShardRole.COORDINATOR);
+  }
+
+  private static boolean isContiguous(
+      DdlContext ddl, Map<String, String> options, boolean possible, boolean byDefault) {
+    Storage storage = ddl.statement().transaction().store().storage;
+    if (options.getOrDefault(CONTIGUOUS, "none").equals("none")) {
+      return possible && byDefault && storage.hasVersion4();
+    }
+    boolean wanted = isOn(options, CONTIGUOUS);
+    if (wanted && !possible) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "only a row table or time series with a distribution column can be contiguous");
+    }
+    if (wanted && !storage.hasVersion4()) {
+      throw new SqlException(
+          SqlState.FEATURE_NOT_SUPPORTED,
+          "a contiguous table needs cluster version 4; upgrade all nodes first");
+    }
+    return wanted;
+  }
+
+  /// Chooses whether an altered table has bands, and returns whether that changes.
+  ///
+  /// @param moves the result of [#alter]
+  static boolean alterBands(
+      TableDraft draft, Map<String, String> options, boolean byColumn, boolean moves) {
+    draft.banded =
+        isContiguous(
+            draft.ddl,
+            options,
+            draft.distribution != null && draft.distribution >= 0 && !byColumn,
+            moves || options.containsKey(CONTIGUOUS)
+                ? draft.ddl.statement().role() == ShardRole.COORDINATOR
+                : draft.banded);
+    if (draft.banded && !draft.space.banded()) {
+      dropSlotIndex(draft);
+    }
+    return draft.banded != draft.space.banded();
+  }
 
   static @Nullable Integer slotOf(Table table) {
     Distribution distribution = table.distribution();
@@ -149,17 +203,23 @@ final class Distributing {
             .withHint("Drop the foreign key " + Names.quote(reference.key().name()) + " first.");
       }
     }
+    dropSlotIndex(draft);
+    return true;
+  }
+
+  private static void dropSlotIndex(TableDraft draft) {
     draft.indexes.removeIf(
         index ->
             index.columns().size() == 1
                 && index.shape().texts().stream()
                     .anyMatch(sql -> sql.startsWith(Distribution.FUNCTION + "(")));
-    return true;
   }
 
   /// Adds the index by which a range of slots is read. A column table scans the one column instead.
   static void addSlotIndex(TableDraft draft, Map<String, String> options) {
-    if (isOn(options, SLOT_INDEX) && !draft.space.columnar()) {
+    boolean wanted =
+        Objects.equals(options.get(SLOT_INDEX), "auto") ? !draft.banded : isOn(options, SLOT_INDEX);
+    if (wanted && !draft.space.columnar()) {
       validate(draft);
       String sql =
           Distribution.FUNCTION + "(" + Parser.quote(requireNonNull(options.get(COLUMN))) + ")";
@@ -209,7 +269,8 @@ final class Distributing {
         + Parser.quote(table.columns().get(distribution.column()).name())
         + ") WITH ("
         + SLOT_INDEX
-        + " = false)";
+        + " = false"
+        + (table.space().banded() ? ", " + CONTIGUOUS + " = true)" : ")");
   }
 
   /// Checks the columns and keys of a table.

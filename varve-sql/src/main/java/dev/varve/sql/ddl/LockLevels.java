@@ -5,6 +5,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.txn.LockMode;
 import java.util.Comparator;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /// The mode in which a statement locks the tables that it changes.
@@ -58,5 +59,12 @@ final class LockLevels {
                       true;
                   default -> false;
                 });
+  }
+
+  /// Returns whether a statement sets nothing but the option `contiguous`.
+  static boolean onlyChangesBands(Ddl.Alter alter) {
+    return alter.changes().size() == 1
+        && alter.changes().getFirst() instanceof Ddl.SetOptions set
+        && set.options().keySet().equals(Set.of(Distributing.CONTIGUOUS));
   }
 }

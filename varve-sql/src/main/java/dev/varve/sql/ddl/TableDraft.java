@@ -61,6 +61,7 @@ final class TableDraft {
   final Table original;
   Space space;
   boolean columnar;
+  boolean banded;
   private int slots;
 
   /// The changes of hints that the next [#save] applies.
@@ -78,6 +79,7 @@ final class TableDraft {
     name = table.name();
     space = table.space();
     columnar = space.columnar();
+    banded = space.banded();
     slots = table.slots();
     series = table.series();
     partitionKey = table.partitionKey();
@@ -184,13 +186,18 @@ final class TableDraft {
   }
 
   Table saveEmpty(TableEngine engine, boolean restartCounter) {
+    replaceSpaces(engine, restartCounter);
+    return save();
+  }
+
+  /// Gives the table empty spaces for its rows and indexes.
+  void replaceSpaces(TableEngine engine, boolean restartCounter) {
     long last = restartCounter ? 0 : ddl.editor().lastAutoIncrement(space);
-    space = ddl.editor().newSpace(engine, columnar);
+    space = ddl.editor().newSpace(engine, columnar, banded);
     ddl.editor().replacing(original, space);
     ddl.editor().raiseAutoIncrement(space, last);
     indexes.replaceAll(
         index -> index.withSpace(index.primary() ? space : indexSpace(index.kind())));
-    return save();
   }
 
   /// Saves the table and copies its rows into the new layout. Added columns get their defaults.
@@ -372,7 +379,10 @@ final class TableDraft {
   /// A derived index stores large files and short-lived change records, which suit a B+Tree.
   Space indexSpace(String kind) {
     return ddl.editor()
-        .newSpace(ddl.statement().derivedKind(kind) != null ? TableEngine.DEFAULT : space.engine());
+        .newSpace(
+            ddl.statement().derivedKind(kind) != null ? TableEngine.DEFAULT : space.engine(),
+            false,
+            space.banded() && kind.equals(Index.ORDERED));
   }
 
   /// Describes a column for an error message.

@@ -29,7 +29,8 @@ final class TableOptions {
           "deduplicate",
           "distribute_by",
           "replicated",
-          "slot_index");
+          "slot_index",
+          "contiguous");
 
   /// PostgreSQL's storage parameters, which cannot change a result.
   private static final Pattern HINTS =
@@ -102,7 +103,9 @@ final class TableOptions {
     return ddl.editor()
         .newSpace(
             engine(ddl, options, TableEngine.DEFAULT),
-            SeriesOptions.isSeries(options) || isColumnar(options, false));
+            SeriesOptions.isSeries(options) || isColumnar(options, false),
+            Distributing.isContiguous(
+                ddl, options, !SeriesOptions.isSeries(options) && isColumnar(options, false)));
   }
 
   static void applyAutoIncrement(TableDraft draft, Map<String, String> options) {

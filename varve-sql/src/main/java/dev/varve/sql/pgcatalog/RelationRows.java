@@ -150,6 +150,9 @@ final class RelationRows {
           column < 0 ? "replicated" : "distribute_by",
           column < 0 ? "true" : table.columns().get(column).name());
     }
+    if (table.space().banded()) {
+      options.put("contiguous", "true");
+    }
     options.putAll(entry.hints().of(Entry.SELF));
     row.set("reloptions", options(options));
     if (rows.needs("relhastriggers")) {

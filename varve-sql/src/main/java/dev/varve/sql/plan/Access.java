@@ -90,6 +90,8 @@ public sealed interface Access {
   ///   skipped column
   /// @param tests conditions that an entry must pass before its row is fetched. A filter above has
   ///   them too.
+  /// @param sorted whether the plan relies on the index's order
+  /// @param place the distribution value of all wanted rows, if that narrows the scan to one band
   record Range(
       Index index,
       List<List<Scalar>> prefix,
@@ -99,7 +101,9 @@ public sealed interface Access {
       boolean optional,
       List<Zone> zones,
       IndexRanges.Skip skip,
-      List<Scalar> tests)
+      List<Scalar> tests,
+      boolean sorted,
+      @Nullable Scalar place)
       implements Access {
     /// Creates a range without zone bounds.
     public Range(
@@ -110,7 +114,17 @@ public sealed interface Access {
         boolean reverse,
         boolean optional) {
       this(
-          index, prefix, low, high, reverse, optional, List.of(), IndexRanges.Skip.NONE, List.of());
+          index,
+          prefix,
+          low,
+          high,
+          reverse,
+          optional,
+          List.of(),
+          IndexRanges.Skip.NONE,
+          List.of(),
+          true,
+          null);
     }
 
     @Override
@@ -129,7 +143,9 @@ public sealed interface Access {
           end(high),
           reverse,
           optional,
-          skip);
+          skip,
+          sorted,
+          place != null);
     }
 
     private static IndexRanges.End end(@Nullable Bound bound) {
@@ -148,7 +164,7 @@ public sealed interface Access {
     @Override
     public boolean isHint(int operand) {
       int zone = operand - prefix.stream().mapToInt(List::size).sum();
-      return zone >= 0 && zone < zones.size();
+      return zone >= 0 && zone < zones.size() + (place == null ? 0 : 1);
     }
 
     @Override
@@ -156,6 +172,9 @@ public sealed interface Access {
       List<Scalar> all = new ArrayList<>();
       prefix.forEach(all::addAll);
       zones.forEach(zone -> all.add(zone.value()));
+      if (place != null) {
+        all.add(place);
+      }
       if (low != null) {
         all.add(low.value());
       }

@@ -226,6 +226,9 @@ public final class PlanText {
     if (range.skip().width() == 0) {
       zoneMaps(range.zones()).forEach(text::add);
     }
+    if (range.place() != null) {
+      text.add("band of " + of(range.place()));
+    }
     if (range.low() == Access.Bound.NOT_NULL) {
       text.add("NOT NULL");
     } else if (range.low() != null) {

@@ -25,6 +25,7 @@ import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.storage.changes.ChangeLog;
@@ -36,6 +37,7 @@ import dev.varve.sql.storage.series.RollUps;
 import dev.varve.sql.storage.shard.RowMover;
 import dev.varve.sql.storage.shard.ShardHost;
 import dev.varve.sql.storage.shard.ShardRepair;
+import dev.varve.sql.storage.shard.ShardVerifier;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
@@ -47,6 +49,7 @@ import java.util.IdentityHashMap;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A handle to the tables of a store. All handles to one store share locks, functions and index
@@ -286,9 +289,18 @@ public final class Database implements AutoCloseable {
 
   /// Compares all indexes and foreign keys with their rows. Writers are not blocked.
   public TableVerifier.Report verify() {
+    return verify(TableVerifier::verify);
+  }
+
+  /// Like [#verify()], and on a cluster's coordinator also checks the rows on the data shards.
+  public TableVerifier.Report verifyAllShards() {
+    return verify(ShardVerifier::verify);
+  }
+
+  private TableVerifier.Report verify(Function<StatementContext, TableVerifier.Report> check) {
     try (SqlTransaction transaction =
         shared.tables.begin(Isolation.SNAPSHOT, true, new Interrupts())) {
-      return transaction.run(0, TableVerifier::verify);
+      return transaction.run(0, check);
     }
   }
 

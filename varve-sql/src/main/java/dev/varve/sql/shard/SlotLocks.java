@@ -42,6 +42,15 @@ public final class SlotLocks {
 
   /// Waits until no other transaction writes the slots, and keeps further ones out.
   public synchronized void exclude(LockOwner session, BitSet slots) {
+    await(session, slots, slots);
+  }
+
+  /// Waits for the transactions that write the slots now, and lets others in meanwhile.
+  public synchronized void awaitWriters(LockOwner session, BitSet slots) {
+    await(session, slots, new BitSet());
+  }
+
+  private void await(LockOwner session, BitSet slots, BitSet blocked) {
     List<LockOwner> earlier = new ArrayList<>();
     writers.forEach(
         (writer, asked) -> {
@@ -49,7 +58,7 @@ public final class SlotLocks {
             earlier.add(writer);
           }
         });
-    moves.add(new Move(session, slots, earlier));
+    moves.add(new Move(session, blocked, earlier));
     waits.await(session, this, System.nanoTime(), () -> List.copyOf(earlier));
   }
 

@@ -11,6 +11,7 @@ import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SegmentWriter;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.column.SortedRows;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Appended;
@@ -23,8 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a transaction inserts into one column table or time series in the order of their
-/// keys. They go straight into segments, and never into the write set.
+/// The rows that a transaction inserts into one column table or time series, or one band of it, in
+/// the order of their keys. They go straight into segments, and never into the write set.
 ///
 /// @threads one at a time
 final class AppendedRows implements Appended {
@@ -57,12 +58,13 @@ final class AppendedRows implements Appended {
 
   private long endId;
 
-  AppendedRows(Appends owner, SqlTransaction transaction, WriteSet writes, boolean series) {
+  AppendedRows(
+      Appends owner, SqlTransaction transaction, WriteSet writes, int band, boolean series) {
     this.owner = owner;
     this.transaction = transaction;
     this.writes = writes;
     state = SpaceState.of(writes);
-    view = new SeriesView(transaction.store.columns, state.space, state.latest(), true);
+    view = new SeriesView(transaction.store.columns, state.space, state.latest(), true).band(band);
     if (series) {
       try (Cursor segments = view.segments()) {
         floor = segments.seekToLast() ? SeriesKey.of(segments.borrowKey()) : null;
@@ -165,7 +167,7 @@ final class AppendedRows implements Appended {
       open = null;
     } else if (before == 0) {
       parts.add(part);
-      writes.appended = this;
+      writes.appended = owner.all(writes);
       transaction.saveCounters(writes);
     }
     count += part.rows - before;
@@ -203,7 +205,8 @@ final class AppendedRows implements Appended {
 
   /// Returns whether a stored segment has rows on both sides of a row of the part.
   boolean overlaps(AppendedPart part) {
-    SeriesView latest = new SeriesView(view.host, state.space, state.latest(), false);
+    SeriesView latest =
+        new SeriesView(view.host, state.space, state.latest(), false).band(view.band);
     try (Cursor segments = latest.segments()) {
       return segments.seek(part.first().bytes(latest.segmentPrefix))
           && !latest.segment(segments).first().isAfter(part.last());
@@ -218,7 +221,7 @@ final class AppendedRows implements Appended {
     }
     int changes = 0;
     for (WriteSet.Node node = writes.atLeast(only.first().bytes(view.rowPrefix));
-        node != null;
+        node != null && Bands.ofKey(state.space, node.key) == view.band;
         node = node.next) {
       changes++;
     }

@@ -11,10 +11,14 @@ import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SegmentWriter;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteSet;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -47,6 +51,7 @@ final class Appends implements Participant {
   private final SqlTransaction transaction;
   private final SqlStore store;
   private final List<AppendedRows> tables = new ArrayList<>();
+  private final Map<WriteSet, AppendedBands> bands = new HashMap<>();
   private final List<Upload> uploads = new ArrayList<>();
   private final long budget;
 
@@ -69,17 +74,21 @@ final class Appends implements Participant {
     budget = store.storage.store().options().memory().bytes();
   }
 
-  AppendedRows of(WriteSet writes, boolean series) {
-    AppendedRows rows = find(writes);
-    if (rows == null) {
-      rows = new AppendedRows(this, transaction, writes, series);
-      tables.add(rows);
-    }
-    return rows;
+  AppendedRows of(WriteSet writes, int band, boolean series) {
+    AppendedBands all =
+        bands.computeIfAbsent(writes, _ -> new AppendedBands(writes.space.space, new TreeMap<>()));
+    return all.rows()
+        .computeIfAbsent(
+            band,
+            _ -> {
+              tables.add(new AppendedRows(this, transaction, writes, band, series));
+              return tables.getLast();
+            });
   }
 
-  private @Nullable AppendedRows find(WriteSet writes) {
-    return tables.stream().filter(rows -> rows.writes == writes).findAny().orElse(null);
+  /// Returns the rows of all bands of a space.
+  Appended all(WriteSet writes) {
+    return requireNonNull(bands.get(writes));
   }
 
   boolean isEmpty() {
@@ -147,7 +156,7 @@ final class Appends implements Participant {
   }
 
   private Supplier<Encoded> uploading(AppendedRows table, AppendedPart part) {
-    Upload upload = new Upload(table.state.space, table.state.newSegmentNumber());
+    Upload upload = new Upload(table.state.space, table.state.newSegmentNumber(table.view.band));
     uploads.add(upload);
     SegmentWriter writer = requireNonNull(part.writer);
     SeriesView view = table.view;
@@ -241,7 +250,8 @@ final class Appends implements Participant {
         part.encoded =
             writer.weight() > StagedCommits.batchBytes(store)
                 ? uploading(table, part).get()
-                : SegmentEncoder.encode(writer, table.view, table.state.newSegmentNumber());
+                : SegmentEncoder.encode(
+                    writer, table.view, table.state.newSegmentNumber(table.view.band));
       }
     }
   }
@@ -256,15 +266,19 @@ final class Appends implements Participant {
     }
   }
 
-  /// Returns the segments that the commit adds to a space.
-  List<Encoded> segments(WriteSet writes) {
-    AppendedRows table = find(writes);
-    return table == null
-        ? List.of()
-        : table.parts.stream()
-            .filter(part -> !part.converted)
-            .map(part -> requireNonNull(part.encoded))
-            .toList();
+  /// Returns the segments that the commit adds to each band of a space.
+  Map<Integer, List<Encoded>> segments(WriteSet writes) {
+    Map<Integer, List<Encoded>> segments = new HashMap<>();
+    for (AppendedRows table : tables) {
+      for (AppendedPart part : table.parts) {
+        if (table.writes == writes && !part.converted) {
+          segments
+              .computeIfAbsent(table.view.band, _ -> new ArrayList<>())
+              .add(requireNonNull(part.encoded));
+        }
+      }
+    }
+    return segments;
   }
 
   /// Lets open results read the uploads, which may be deleted once the transaction has ended.

@@ -6,6 +6,7 @@ import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.storage.column.ColumnCache;
 import dev.varve.sql.storage.column.SegmentHost;
+import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.SeriesKey;
 
 /// What the column tables and time series of a store share.
@@ -38,8 +39,8 @@ final class ColumnStore implements SegmentHost {
   }
 
   @Override
-  public void requestMerge(Space space, SeriesKey last) {
-    merges.request(space, last, last);
+  public void requestMerge(SeriesView view, SeriesKey last) {
+    merges.request(view, last, last);
   }
 
   void close() {

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Exclusion;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.term.TermClasses;
 import dev.varve.sql.type.Casts;
@@ -153,9 +154,11 @@ public final class IndexKeys {
       }
       return keys;
     }
-    byte[] key = Keys.of(table, index, source, positions);
+    byte[] key = Keys.of(table, index, source, positions, Bands.ofKey(table.space(), rowKey));
     return List.of(
-        mustDiffer(source) && !index.deferral().deferrable() ? key : Keys.concat(key, rowKey));
+        mustDiffer(source) && !index.deferral().deferrable()
+            ? key
+            : Keys.entry(table, index, key, rowKey));
   }
 
   private Collection<byte[]> termEntries(@Nullable Object @Nullable [] source, byte[] rowKey) {

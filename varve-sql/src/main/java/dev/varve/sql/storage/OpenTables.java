@@ -1,5 +1,6 @@
 package dev.varve.sql.storage;
 
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Distribution;
@@ -7,6 +8,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
@@ -28,6 +30,9 @@ public final class OpenTables {
 
   /// Whether many inserts have been announced, so that even the first is appended.
   boolean expectsBulk;
+
+  /// The mask of the bands that the commit deletes in each space.
+  private Map<Space, Integer> droppedBands = Map.of();
 
   private final SqlTransaction transaction;
   private Map<Integer, TableRows> tables = Map.of();
@@ -94,16 +99,49 @@ public final class OpenTables {
       WriteSet writes =
           table == null || !table.space().columnar() ? null : transaction.findWrites(table.space());
       if (table != null && writes != null) {
-        List<Encoded> appended = appends == null ? List.of() : appends.segments(writes);
+        Map<Integer, List<Encoded>> appended =
+            appends == null ? Map.of() : appends.segments(writes);
         if (!appended.isEmpty()) {
           writes.space.lastCommit = transaction.store.pipeline.upcoming();
         }
         due |=
-            new SeriesCommit(transaction.store, table, writes, batch).write(appended)
+            SeriesCommit.write(transaction.store, table, writes, batch, appended)
                 || (writes.hasStagedWrites() && transaction.isStaged());
       }
     }
     return due;
+  }
+
+  /// Makes the commit delete some bands in the spaces of a table that have bands. The caller keeps
+  /// their writers out by then, and counts the rows.
+  public void dropBands(TableRows rows, int mask) {
+    int used = mask & SpaceState.of(rows.writes).usedBands();
+    if (used != 0) {
+      droppedBands = new HashMap<>(droppedBands);
+      rows.table.spaces().stream()
+          .filter(Space::banded)
+          .forEach(space -> droppedBands.put(space, used));
+    }
+  }
+
+  boolean dropsBands() {
+    return !droppedBands.isEmpty();
+  }
+
+  /// Adds the deletion of those bands to a batch. The caller holds the commit lock.
+  void writeDrops(WriteBatch batch, long commit) {
+    for (Map.Entry<Space, Integer> dropped : droppedBands.entrySet()) {
+      Space space = dropped.getKey();
+      SpaceState state = transaction.state(space);
+      StagedCommit staged = transaction.store.staged.of(space);
+      for (KeyRange keys : Bands.expand(space, Bands.keys(space, Bands.ANY), dropped.getValue())) {
+        batch.deleteRange(state.keyspace, keys);
+        if (staged != null) {
+          staged.supersede(batch, space, keys);
+        }
+      }
+      state.lastCommit = commit;
+    }
   }
 
   /// Notes which time series a commit changes in a way that roll-ups show.
@@ -135,11 +173,11 @@ public final class OpenTables {
     return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);
   }
 
-  AppendedRows appending(WriteSet writes, boolean series) {
+  AppendedRows appending(WriteSet writes, int band, boolean series) {
     if (appends == null) {
       appends = transaction.join(Participant.Role.APPENDS, new Appends(transaction));
     }
-    return appends.of(writes, series);
+    return appends.of(writes, band, series);
   }
 
   boolean hasAppended() {

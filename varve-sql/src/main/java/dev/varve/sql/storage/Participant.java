@@ -26,7 +26,9 @@ public interface Participant {
     PENDING_SPACES,
     CHANGES,
     COPIES,
-    MOVES
+    MOVES,
+    /// Rows that are copied while others write them.
+    TRANSFERS
   }
 
   /// Why a mark is taken.

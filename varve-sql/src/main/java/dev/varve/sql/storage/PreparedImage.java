@@ -98,7 +98,7 @@ final class PreparedImage {
     return start(code)
         .number(space.id())
         .text(space.engine().keyspace().toUpperCase(Locale.ROOT))
-        .flag(space.columnar());
+        .code((space.columnar() ? 1 : 0) | (space.banded() ? 2 : 0));
   }
 
   private void definitions() {

@@ -92,7 +92,10 @@ final class PreparedReplay {
   }
 
   private static Space space(MessageReader in) {
-    return new Space(in.integer(), TableEngine.ofKeyspace(in.text()), in.flag());
+    int id = in.integer();
+    TableEngine engine = TableEngine.ofKeyspace(in.text());
+    int layout = in.code();
+    return new Space(id, engine, (layout & 1) != 0, (layout & 2) != 0);
   }
 
   /// No other transaction sees a new space. The space of an unfinished index is gone after a

@@ -132,6 +132,12 @@ public final class ReadView {
   }
 
   public Entries entries(Space space, KeyRange range, boolean reverse) {
+    return space.banded()
+        ? BandScans.of(space, range, reverse, part -> withStaged(space, part, reverse))
+        : withStaged(space, range, reverse);
+  }
+
+  Entries withStaged(Space space, KeyRange range, boolean reverse) {
     StagedCommit above = staged.isEmpty() ? null : staged.get(space);
     return above == null
         ? stored(space, range, reverse)
@@ -143,7 +149,7 @@ public final class ReadView {
 
   private Entries stored(Space space, KeyRange range, boolean reverse) {
     return space.columnar()
-        ? new SeriesEntries(series(space), range, reverse)
+        ? new SeriesEntries(series(space).bandOf(range), range, reverse)
         : new Entries.Stored(of(space).cursor(range), reverse);
   }
 

@@ -1,6 +1,9 @@
 package dev.varve.sql.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.KeyWriter;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Keys;
@@ -10,6 +13,7 @@ import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Adds encoded rows to a row table that has no watcher and no computed index. The rows, and the
@@ -18,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 public final class RowBatches {
-  /// The columns that any index reads, in ascending order.
+  /// The distribution column and the columns that any index reads, in ascending order.
   public final int[] indexed;
 
   private final StatementContext context;
@@ -34,9 +38,12 @@ public final class RowBatches {
     this.rows = rows;
     this.existing = existing;
     table = rows.table;
+    Stream<Integer> placing =
+        Distribution.of(table) != null
+            ? Stream.of(requireNonNull(table.distribution()).column())
+            : Stream.empty();
     indexed =
-        table.indexes().stream()
-            .flatMap(index -> index.columns().stream())
+        Stream.concat(placing, table.indexes().stream().flatMap(index -> index.columns().stream()))
             .mapToInt(i -> i)
             .distinct()
             .sorted()
@@ -77,7 +84,9 @@ public final class RowBatches {
   /// Returns the keys of the rows, or null if the sink has not taken them.
   private @Nullable ByteStrings packRows(ByteStrings stored, ColumnVector[] columns, int from) {
     int count = stored.count();
-    if (table.series() != null || !context.tuning().allows(Shortcut.BATCHED_ROWS)) {
+    if (table.series() != null
+        || (table.space().banded() && table.primaryKey() == null)
+        || !context.tuning().allows(Shortcut.BATCHED_ROWS)) {
       return null;
     }
     Index primary = table.primaryKey();
@@ -85,6 +94,9 @@ public final class RowBatches {
         primary != null
             ? Keys.of(table, primary, columns, from, count, null, keyBytes)
             : Keys.ofIds(table.space(), rows.nextRowIds(count), count, keyBytes);
+    for (int i = 0; keys != null && table.space().banded() && i < count; i++) {
+      rows.useBand(keys.get(i));
+    }
     return keys != null && rows.pack(context, rows.writes, keys, stored, primary != null)
         ? keys
         : null;

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.column.ColumnScan;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.BatchDecoder;
@@ -59,14 +60,14 @@ public final class RowCursor implements AutoCloseable {
 
   /// Lets batches hold encoded vectors.
   public void encode() {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan.BySegment series) {
       series.encode();
     }
   }
 
   /// Leaves the marked columns of each batch to [#fill]. Returns false if this cursor cannot.
   public boolean defer(boolean[] late) {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan.BySegment series) {
       series.defer(late);
     } else if (table.space().columnar() || !decoder().defer(late)) {
       return false;
@@ -77,7 +78,7 @@ public final class RowCursor implements AutoCloseable {
 
   /// Stores a deferred column of some rows of the last batch at the start of a cleared vector.
   public void fill(int column, int[] chosen, int count, ColumnVector into) {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan.BySegment series) {
       series.fill(column, chosen, count, into);
     } else {
       decoder().fill(column, chosen, count, into);
@@ -89,7 +90,7 @@ public final class RowCursor implements AutoCloseable {
 
   /// Lets a scan of the column store skip the whole segments that a summary accepts.
   public void summarize(Predicate<WholeSegment> accepts) {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan.BySegment series) {
       series.summarize(accepts);
     }
   }
@@ -103,14 +104,14 @@ public final class RowCursor implements AutoCloseable {
 
   /// Adds a bound to those of [#narrow(List)] while the scan runs.
   public void narrow(ZoneBound bound) {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan series) {
       series.narrow(bound);
     }
   }
 
   /// Lets a scan of the column store skip segments. The caller must still filter the rows.
   public void narrow(List<ZoneBound> bounds) {
-    if (rows instanceof SeriesEntries series) {
+    if (rows instanceof ColumnScan series) {
       series.select(table, columns, bounds);
     }
   }

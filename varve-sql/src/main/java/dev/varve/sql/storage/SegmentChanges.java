@@ -52,7 +52,7 @@ final class SegmentChanges {
         rows.copyTo(writer);
         more = rows.next();
       } while (more && writer.free() > 0 && (fence == null || fence.isAfter(rows.place())));
-      sink.accept(SegmentEncoder.encode(writer, view, state.newSegmentNumber(), owned));
+      sink.accept(SegmentEncoder.encode(writer, view, state.newSegmentNumber(view.band), owned));
     }
   }
 

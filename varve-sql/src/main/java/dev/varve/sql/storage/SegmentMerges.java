@@ -36,6 +36,8 @@ final class SegmentMerges {
 
   private static final long IDLE_MILLIS = 5000;
 
+  private record Band(Space space, int number) {}
+
   /// The rows near which segments have changed.
   private record Request(SeriesKey from, SeriesKey to) {
     Request with(Request other) {
@@ -55,7 +57,7 @@ final class SegmentMerges {
   private volatile boolean closed;
 
   // Guarded by this.
-  private final SequencedMap<Space, Request> requests = new LinkedHashMap<>();
+  private final SequencedMap<Band, Request> requests = new LinkedHashMap<>();
   private @Nullable Thread worker;
   private boolean working;
 
@@ -64,18 +66,18 @@ final class SegmentMerges {
   }
 
   /// Asks for a look at the segments of some rows, after the running commit.
-  synchronized void request(Space space, SeriesKey from, SeriesKey to) {
+  synchronized void request(SeriesView view, SeriesKey from, SeriesKey to) {
     if (closed || store.isReadOnly() || !store.gate.isOpen()) {
       return;
     }
-    requests.merge(space, new Request(from, to), Request::with);
+    requests.merge(new Band(view.space, view.band), new Request(from, to), Request::with);
     if (worker == null) {
       worker = Thread.ofPlatform().name("varve-sql-merge").daemon().start(this::work);
     }
     notifyAll();
   }
 
-  private synchronized Map.@Nullable Entry<Space, Request> take() {
+  private synchronized Map.@Nullable Entry<Band, Request> take() {
     working = false;
     notifyAll();
     try {
@@ -92,7 +94,7 @@ final class SegmentMerges {
   }
 
   private void work() {
-    for (Map.Entry<Space, Request> next = take(); next != null; next = take()) {
+    for (Map.Entry<Band, Request> next = take(); next != null; next = take()) {
       try {
         step(next.getKey(), next.getValue());
       } catch (VarveException | SqlException | OutOfMemoryError e) {
@@ -103,7 +105,8 @@ final class SegmentMerges {
     }
   }
 
-  private void step(Space space, Request request) {
+  private void step(Band band, Request request) {
+    Space space = band.space;
     ReadView snapshot;
     synchronized (store) {
       snapshot = store.view();
@@ -114,13 +117,14 @@ final class SegmentMerges {
       if (table == null || state == null) {
         return;
       }
+      SeriesView view = snapshot.series(space).band(band.number);
       if (snapshot.staged.containsKey(space)) {
         // The remaining steps of that commit would change these segments again.
-        request(space, request.from, request.to);
+        request(view, request.from, request.to);
         pause();
         return;
       }
-      SeriesView view = snapshot.series(space);
+
       Run run =
           choose(
               view, state, SegmentLimits.of(store.storage.store(), store.tuning, table), request);
@@ -128,7 +132,7 @@ final class SegmentMerges {
         merge(table, view, run);
         SeriesKey last = run.segments.getLast().last;
         if (request.to.isAfter(last)) {
-          request(space, new SeriesKey(last.time(), last.id() + 1), request.to);
+          request(view, new SeriesKey(last.time(), last.id() + 1), request.to);
         }
       }
     } finally {
@@ -244,7 +248,10 @@ final class SegmentMerges {
     }
     WriteBatch batch = new WriteBatch();
     SegmentChanges changes =
-        new SegmentChanges(store, new SeriesView(store.columns, view.space, keyspace, true), batch);
+        new SegmentChanges(
+            store,
+            new SeriesView(store.columns, view.space, keyspace, true).band(view.band),
+            batch);
     // A loose entry that has changed since the snapshot stays, and overrides the merged row.
     try (Cursor read = view.stored.cursor(run.keys(view.rowPrefix))) {
       read.seekToFirst();

@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.SqlException;
@@ -48,6 +49,10 @@ final class SegmentUploads {
     return ByteBuffer.allocate(13).put(KIND).putInt(space.id()).putLong(number).array();
   }
 
+  private static int bandOf(Space space, long number) {
+    return space.banded() ? (int) (number % Bands.COUNT) : 0;
+  }
+
   /// Stores all but a segment's header, and returns what remains to be committed. After a failure
   /// the caller must [#abandon] it.
   Encoded upload(Space space, Encoded segment, Table table) {
@@ -55,7 +60,8 @@ final class SegmentUploads {
       return segment;
     }
     Keyspace keyspace = store.keyspace(space.engine());
-    byte[] record = {FORMAT, (byte) space.engine().code()};
+    byte engine = (byte) space.engine().code();
+    byte[] record = space.banded() ? new byte[] {FORMAT, engine, 1} : new byte[] {FORMAT, engine};
     WriteBatch batch = new WriteBatch();
     batch.put(store.catalog().keyspace, key(space, segment.number()), record);
     // Retention releases space by how much it has logged, and an LSM run has no blob files.
@@ -131,7 +137,9 @@ final class SegmentUploads {
             keyspace,
             number == WHOLE_SPACE
                 ? Keys.all(space)
-                : new SeriesView(store.columns, space, keyspace, false).partKeys(number));
+                : new SeriesView(store.columns, space, keyspace, false)
+                    .band(bandOf(space, number))
+                    .partKeys(number));
         commit(batch.delete(store.catalog().keyspace, key(space, number)));
       }
     } catch (VarveException | SqlException e) {
@@ -169,7 +177,9 @@ final class SegmentUploads {
       ByteBuffer key = ByteBuffer.wrap(entry.key());
       lastId = key.getInt(1);
       if (!store.isReadOnly()) {
-        abandon(new Space(lastId, TableEngine.ofCode(entry.value()[1]), true), key.getLong(5));
+        abandon(
+            new Space(lastId, TableEngine.ofCode(entry.value()[1]), true, entry.value().length > 2),
+            key.getLong(5));
       }
     }
     return lastId;

@@ -16,12 +16,16 @@ import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.time.SeriesTimes;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Adds a transaction's writes to the column store to its batch. The caller holds the commit lock.
@@ -44,13 +48,14 @@ final class SeriesCommit {
   /// The first row of the transaction's own segments, if it has any.
   private @Nullable SeriesKey appendedFrom;
 
-  SeriesCommit(SqlStore store, Table table, WriteSet writes, WriteBatch batch) {
+  private SeriesCommit(
+      SqlStore store, Table table, WriteSet writes, WriteBatch batch, SeriesView view) {
     this.store = store;
     this.table = table;
     this.writes = writes;
     this.batch = batch;
     keyspace = writes.space.keyspace;
-    view = new SeriesView(store.columns, table.space(), store.latest(table.space()), true);
+    this.view = view;
     changes = new SegmentChanges(store, view, batch);
   }
 
@@ -69,9 +74,25 @@ final class SeriesCommit {
   static void prefetch(SqlStore store, WriteSet writes) {
     Space space = writes.space.space;
     SeriesView view = new SeriesView(store.columns, space, store.latest(space), true);
+    for (WriteSet.Node node = writes.first();
+        node != null;
+        node = after(writes, view.bandOf(node.key))) {
+      prefetch(view.bandOf(node.key), writes);
+    }
+  }
+
+  /// Returns the first node after those of a band.
+  private static WriteSet.@Nullable Node after(WriteSet writes, SeriesView band) {
+    return band.space.banded() ? writes.atLeast(band.segmentPrefix) : null;
+  }
+
+  private static void prefetch(SeriesView view, WriteSet writes) {
     try (Cursor segments = view.segments()) {
-      WriteSet.Node node = writes.first();
-      while (node != null && segments.seek(SeriesKey.of(node.key).bytes(view.segmentPrefix))) {
+      WriteSet.Node node = writes.atLeast(view.rowPrefix);
+      WriteSet.Node end = after(writes, view);
+      while (node != null
+          && node != end
+          && segments.seek(SeriesKey.of(node.key).bytes(view.segmentPrefix))) {
         Segment segment = view.segment(segments);
         KeyRange span =
             SeriesView.span(
@@ -92,7 +113,7 @@ final class SeriesCommit {
         }
       }
       // Later commits find the last span in the cache.
-      if (node != null && writes.space.lastCommit == 0) {
+      if (node != end && writes.space.lastCommit == 0) {
         var _ = view.size();
         KeyRange rows = KeyRange.prefix(view.rowPrefix);
         read(
@@ -120,12 +141,48 @@ final class SeriesCommit {
 
   /// Returns whether the commit exceeds the table's size limit or adds an expired row.
   ///
-  /// @param appended new segments in order, which overlap no stored one
-  boolean write(List<Encoded> appended) {
+  /// @param appended for each band, new segments in order, which overlap no stored one
+  static boolean write(
+      SqlStore store,
+      Table table,
+      WriteSet writes,
+      WriteBatch batch,
+      Map<Integer, List<Encoded>> appended) {
+    SeriesView view =
+        new SeriesView(store.columns, table.space(), store.latest(table.space()), true);
+    Set<Integer> bands = new TreeSet<>(appended.keySet());
+    for (WriteSet.Node node = writes.first();
+        node != null;
+        node = after(writes, view.bandOf(node.key))) {
+      bands.add(Bands.ofKey(table.space(), node.key));
+    }
+    TimeSeries series = table.series();
+    boolean limited = series != null && series.maxBytes() > 0;
+    long size = limited ? view.size() : 0;
+    long oldest = Long.MAX_VALUE;
+    for (int band : bands) {
+      SeriesCommit commit = new SeriesCommit(store, table, writes, batch, view.band(band));
+      size -= commit.changes.size;
+      commit.write(appended.getOrDefault(band, List.of()));
+      size += commit.changes.size;
+      oldest = Math.min(oldest, commit.oldest);
+    }
+    if (series == null) {
+      return false;
+    }
+    long horizon =
+        SeriesTimes.fromMicros(series.horizon(System.currentTimeMillis()), table.timeType());
+    return (limited && size > series.maxBytes())
+        || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
+  }
+
+  private void write(List<Encoded> appended) {
     appendedFrom = appended.isEmpty() ? null : appended.getFirst().first();
-    WriteSet.Node node = writes.first();
+    WriteSet.Node node = writes.atLeast(view.rowPrefix);
+    WriteSet.Node end = after(writes, view);
     try (Cursor segments = view.segments()) {
       while (node != null
+          && node != end
           && (appendedFrom == null || appendedFrom.isAfter(SeriesKey.of(node.key)))) {
         node = node.version() == null ? node.next : writeSpan(segments, node);
       }
@@ -134,25 +191,17 @@ final class SeriesCommit {
       oldest = Math.min(oldest, appendedFrom.time());
       appended.forEach(changes::add);
       // Those spans have changed in this batch, so it cannot rewrite them.
-      SeriesKey last = writeLoose(node, null, true);
+      SeriesKey last = writeLoose(node, end, true);
       mayMerge(appendedFrom, appended.getLast().last());
       if (last != null) {
         mayMerge(last, last);
       }
     }
     changes.finish();
-    TimeSeries series = table.series();
-    if (series == null) {
-      return false;
-    }
-    long horizon =
-        SeriesTimes.fromMicros(series.horizon(System.currentTimeMillis()), table.timeType());
-    return (series.maxBytes() > 0 && changes.size > series.maxBytes())
-        || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
   }
 
   private void mayMerge(SeriesKey from, SeriesKey to) {
-    store.columns.merges.request(table.space(), from, to);
+    store.columns.merges.request(view, from, to);
   }
 
   /// Writes the changes in the span of `first`, and returns the node after them.

@@ -16,7 +16,12 @@ final class SeriesVerifier {
 
   /// Returns the number of faults found.
   static long faults(StatementContext context, Table table) {
-    SeriesView view = context.view.series(table.space());
+    return context.view.series(table.space()).bands().stream()
+        .mapToLong(band -> faults(context, table, band))
+        .sum();
+  }
+
+  private static long faults(StatementContext context, Table table, SeriesView view) {
     long outside = view.measure(KeyRange.prefix(view.partPrefix));
     for (long number : SegmentUploads.pending(context.view.catalog(), table.space())) {
       outside -= view.measure(view.partKeys(number));

@@ -11,6 +11,7 @@ import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
@@ -24,11 +25,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A space with what its table, index or sequence keeps in memory.
@@ -87,6 +91,10 @@ public final class SpaceState extends SharedSpace {
   /// The first rows of the id ranges that transactions are [appending][AppendedRows] in.
   final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
 
+  /// The masks of the bands that are being moved, whose rows retention leaves alone.
+  public final Queue<Integer> copiedBands = new ConcurrentLinkedQueue<>();
+
+  private final AtomicLong usedBands = new AtomicLong(-1);
   private long lastSegmentNumber;
   private final Map<Class<?>, SoftReference<?>> caches = new ConcurrentHashMap<>();
 
@@ -124,17 +132,47 @@ public final class SpaceState extends SharedSpace {
   }
 
   /// Returns a number that no stored segment has. Starting from the clock also avoids those of
-  /// deleted segments, which another node may have cached.
-  long newSegmentNumber() {
+  /// deleted segments, which another node may have cached. In a space with bands, the number's
+  /// remainder is the band.
+  long newSegmentNumber(int band) {
+    int bands = space.banded() ? Bands.COUNT : 1;
     synchronized (fences) {
       if (lastSegmentNumber == 0) {
-        byte[] prefix = SeriesKey.prefix(space, SeriesKey.PART);
-        try (Cursor parts = latest().cursor(KeyRange.prefix(prefix))) {
-          long stored = parts.seekToLast() ? parts.borrowKey().getLong(prefix.length) : 0;
-          lastSegmentNumber = Math.max(stored, System.currentTimeMillis() << 10);
-        }
+        long stored =
+            IntStream.range(0, bands).mapToLong(this::lastStoredSegment).max().orElseThrow();
+        lastSegmentNumber = Math.max(stored / bands, System.currentTimeMillis() << 10);
       }
-      return ++lastSegmentNumber;
+      return ++lastSegmentNumber * bands + band;
+    }
+  }
+
+  private long lastStoredSegment(int band) {
+    byte[] prefix = SeriesKey.prefix(space, band, SeriesKey.PART);
+    try (Cursor parts = latest().cursor(KeyRange.prefix(prefix))) {
+      return parts.seekToLast() ? parts.borrowKey().getLong(prefix.length) : 0;
+    }
+  }
+
+  /// Returns the mask of the bands that have had rows since the store was opened. Each writer calls
+  /// it first, so it also covers older snapshots.
+  int usedBands() {
+    if (usedBands.get() < 0) {
+      int found = Bands.in(Bands.ALL).filter(this::hasRowsIn).map(band -> 1 << band).sum();
+      var _ = usedBands.compareAndSet(-1, Integer.toUnsignedLong(found));
+    }
+    return (int) usedBands.get();
+  }
+
+  private boolean hasRowsIn(int band) {
+    try (Entries entries = committed(Bands.keys(space, band))) {
+      return entries.next();
+    }
+  }
+
+  /// Adds a band to [#usedBands].
+  void useBand(int band) {
+    if (!Bands.has(usedBands(), band)) {
+      usedBands.updateAndGet(mask -> mask | (1L << band));
     }
   }
 
@@ -236,6 +274,10 @@ public final class SpaceState extends SharedSpace {
   }
 
   public Entries committed(KeyRange range, boolean reverse) {
+    return BandScans.of(space, range, reverse, part -> withStaged(part, reverse));
+  }
+
+  private Entries withStaged(KeyRange range, boolean reverse) {
     StagedCommit commit = staged.of(space);
     if (commit == null) {
       return stored(range, reverse);
@@ -249,11 +291,17 @@ public final class SpaceState extends SharedSpace {
       return new Entries.Stored(latest().cursor(range), reverse);
     }
     Snapshot snapshot = series.host.store().snapshot();
-    return new SeriesEntries(series.at(snapshot), range, reverse).afterClose(snapshot::close);
+    return new SeriesEntries(series.bandOf(range).at(snapshot), range, reverse)
+        .afterClose(snapshot::close);
   }
 
   /// Returns the position that the counters hold after the running commit.
   SequenceCounter.@Nullable Stored positionAfterCommit() {
     return newPosition != null ? newPosition : position;
+  }
+
+  @Override
+  protected List<KeyRange> parts() {
+    return Bands.split(space, keys());
   }
 }

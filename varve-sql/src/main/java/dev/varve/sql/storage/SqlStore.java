@@ -660,6 +660,9 @@ public final class SqlStore {
       last.set.space.lastCommit = number;
       last.set.space.raiseCeiling(last.key);
     }
+    if (transaction.tables.dropsBands()) {
+      transaction.tables.writeDrops(batch, number);
+    }
     List<SequenceCounter.Stored> positions =
         new SequenceRecords(this)
             .put(batch, transaction, changed == null ? schema : changed, unused);

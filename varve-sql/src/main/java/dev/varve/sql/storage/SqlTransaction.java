@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL transaction: a snapshot, statements, tables and an optional schema change.
@@ -79,6 +80,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private static final int KEYED_BYTES_MAX = 256 << 10;
 
+  /// [#sealEarly] leaves at most this many writes to the commit.
+  private static final int UNSEALED_WRITES_MAX = 1024;
+
   /// After so many stale runs a statement locks its tables, so that the next one is its last.
   private static final int STALE_RUNS_MAX = 32;
 
@@ -91,6 +95,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// The spaces to forget at the end: those created here, or after a commit those it dropped.
   Set<Space> obsolete = Set.of();
+
+  /// The spaces that it had used at the last [#sealEarly].
+  Set<Space> sealedEarly = Set.of();
+
+  private boolean mayRestart = true;
 
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
@@ -265,7 +274,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a commit would change this store.
   public boolean hasLocalChanges() {
-    return hasWrites() || tables.hasAppended() || changesSchema();
+    return hasWrites() || tables.hasAppended() || tables.dropsBands() || changesSchema();
   }
 
   /// Returns whether the transaction has changed the schema.
@@ -509,6 +518,12 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private boolean recover(Throwable failure, StatementContext context, Mark start) {
     String code = failure instanceof SqlException e ? e.state().code() : "";
     if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
+      if (!mayRestart) {
+        close();
+        throw new SqlException(
+            SqlState.SERIALIZATION_FAILURE,
+            "the schema or a shard's leader changed while rows were being copied; try again");
+      }
       // The locks are kept, so the same rows cannot cause another restart.
       undo(start, false);
       return true;
@@ -793,6 +808,23 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
+  /// Like [#seal], so that the commit is short, but more writes may follow. Nothing but the whole
+  /// transaction may be rolled back afterwards.
+  public void sealEarly() {
+    forbidRestarts();
+    sealedEarly = writeSets().stream().map(set -> set.space.space).collect(Collectors.toSet());
+    sealedEarly.forEach(space -> store.staged.applyPending(space, interrupts));
+    seal();
+    if (written().size() > UNSEALED_WRITES_MAX && store.staged.isAvailable()) {
+      spill();
+    }
+  }
+
+  /// Makes a statement that would run again end the transaction with 40001 instead.
+  public void forbidRestarts() {
+    mayRestart = false;
+  }
+
   /// Commits and waits for the store's durability level. The transaction ends even on failure.
   public void commit() {
     requireOpen();
@@ -885,6 +917,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
 
     boolean stages = (sink != null && sink.prepare(this::drops)) || isStaged();
+    // A batch cannot change the keys of the runs that it adopts.
+    stages |= !sealedEarly.isEmpty() && adoptsRuns() && !written().isEmpty();
     if (intent() != CommitGate.Intent.KEYS) {
       watchReads();
     }

@@ -22,6 +22,7 @@ import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -238,7 +239,7 @@ public final class StagedCommit {
       if (last != null) {
         if (series != null) {
           Table table = requireNonNull(tableOf(store.schema(), state.space));
-          var _ = new SeriesCommit(store, table, series, batch).write(List.of());
+          var _ = SeriesCommit.write(store, table, series, batch, Map.of());
         }
         state.raiseCeiling(last);
       }

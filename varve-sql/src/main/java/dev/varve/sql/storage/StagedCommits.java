@@ -249,6 +249,14 @@ public final class StagedCommits {
     }
   }
 
+  /// Helps to apply the staged commit of a space, which would rule out adopting runs there.
+  public void applyPending(Space space, Interrupts session) {
+    StagedCommit commit = of(space);
+    if (commit != null) {
+      apply(commit, session);
+    }
+  }
+
   private void apply(StagedCommit commit, Interrupts session) {
     CommitAdditions.without(
         () -> {

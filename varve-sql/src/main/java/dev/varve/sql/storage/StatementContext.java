@@ -32,6 +32,8 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.BandChoice;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
@@ -712,7 +714,25 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Estimates the number of committed rows in a range of an ordered index.
   public long estimate(Table table, Index index, IndexRange range) {
     KeyRange keys = Keys.range(table, index, range);
-    return keys == null ? 0 : view.of(index.space()).estimate(keys).count();
+    long count = 0;
+    for (KeyRange part :
+        keys == null ? List.<KeyRange>of() : inBands(table, index.space(), keys, Bands.ALL)) {
+      count += view.of(index.space()).estimate(part).count();
+    }
+    return count;
+  }
+
+  /// [Expands][Bands#expand] a range for those bands of a mask in which a table can have rows here.
+  public List<KeyRange> inBands(Table table, Space space, KeyRange keys, int mask) {
+    // Elsewhere, a leader's log or a prepared transaction adds rows without noting their bands.
+    SpaceState state =
+        Bands.isAny(space, keys) && transaction.store.storage.link() != null
+            ? transaction.store.find(table.space())
+            : null;
+    return Bands.expand(
+        space,
+        keys,
+        state == null || transaction.validatesReads() ? mask : mask & state.usedBands());
   }
 
   /// Returns the chosen columns of the row with this primary key, or null.
@@ -792,7 +812,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return counts;
   }
 
-  /// Scans a whole stored table in primary key order.
+  /// Scans a whole stored table in primary key order, or band by band if it has bands.
   public RowCursor scan(Table table, int[] columns) {
 
     return cursor(table, entries(table.space(), Keys.all(table.space()), false), columns);
@@ -801,23 +821,40 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Scans a range of an ordered index. Rows with equal index values come in primary key order.
   public RowCursor scan(
       Table table, Index index, IndexRange range, boolean reverse, int[] columns) {
+    return scan(table, index, range, reverse, BandChoice.MERGED, columns);
+  }
+
+  /// Likewise with a choice of bands.
+  public RowCursor scan(
+      Table table,
+      Index index,
+      IndexRange range,
+      boolean reverse,
+      BandChoice bands,
+      int[] columns) {
     KeyRange keys = Keys.range(table, index, range);
     if (keys == null) {
       return fetch(table, List.of(), columns);
     }
-    return IndexedRows.cursor(this, table, index, entries(index.space(), keys, reverse), columns);
+    return IndexedRows.cursor(
+        this, table, index, entries(table, index.space(), keys, reverse, bands), columns);
   }
 
   /// Scans one range after another.
   public RowCursor scan(
-      Table table, Index index, Iterator<IndexRange> ranges, boolean reverse, int[] columns) {
+      Table table,
+      Index index,
+      Iterator<IndexRange> ranges,
+      boolean reverse,
+      BandChoice bands,
+      int[] columns) {
     Supplier<@Nullable Entries> following =
         () -> {
           while (ranges.hasNext()) {
             checkCancelled();
             KeyRange keys = Keys.range(table, index, ranges.next());
             if (keys != null) {
-              return entries(index.space(), keys, reverse);
+              return entries(table, index.space(), keys, reverse, bands);
             }
           }
           return null;
@@ -918,8 +955,27 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return untrackedEntries(space, range, reverse);
   }
 
+  /// Returns the entries of a search in one of a table's spaces.
+  public Entries entries(
+      Table table, Space space, KeyRange range, boolean reverse, BandChoice bands) {
+    return Bands.isAny(space, range)
+        ? BandScans.of(
+            space,
+            inBands(table, space, range, bands.mask()),
+            reverse,
+            bands.sorted(),
+            part -> entries(space, part, reverse))
+        : entries(space, range, reverse);
+  }
+
   public Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {
-    Entries stored = view.entries(space, range, reverse);
+    return space.banded()
+        ? BandScans.of(space, range, reverse, part -> withOwnWrites(space, part, reverse))
+        : withOwnWrites(space, range, reverse);
+  }
+
+  private Entries withOwnWrites(Space space, KeyRange range, boolean reverse) {
+    Entries stored = view.withStaged(space, range, reverse);
     WriteSet own = transaction.findWrites(space);
     return own == null || own.isEmpty()
         ? stored

@@ -59,6 +59,7 @@ final class SubmittedCommits {
     if (transaction.changedSchema != null
         || transaction.isLarge()
         || transaction.adoptsRuns()
+        || transaction.tables.dropsBands()
         || !transaction.store.staged.pending.isEmpty()
         || !transaction.interrupts.zoneLags.isEmpty()
         || !transaction.tables.seriesChanges().isEmpty()) {

@@ -7,6 +7,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
@@ -52,7 +53,9 @@ public final class TableRows {
   /// Null if the table can have no values in pieces.
   private final @Nullable PieceWriter pieces;
 
+  /// The appended rows of the band that was used last.
   private @Nullable AppendedRows appended;
+
   private int inserts;
 
   /// The number of row ids that were drawn, and the unused ones from `nextId` through `lastId`.
@@ -73,6 +76,9 @@ public final class TableRows {
     this.transaction = transaction;
     seriesPrefix = table.space().columnar() ? SeriesKey.prefix(table.space(), SeriesKey.ROW) : null;
     timeColumn = table.timeColumn();
+    if (table.space().banded()) {
+      var _ = SpaceState.of(writes).usedBands();
+    }
     rules = RowRules.of(table, SpaceState.of(writes), transaction.store, schema);
     secondary = rules.secondary;
     pieces =
@@ -131,25 +137,33 @@ public final class TableRows {
     if (seriesPrefix != null) {
       long id = oldKey == null ? newRowId() : SeriesKey.of(oldKey).id();
       long time = timeColumn < 0 ? 0 : SeriesTimes.ticks(requireNonNull(row[timeColumn]));
-      byte[] key = new SeriesKey(time, id).bytes(seriesPrefix);
+      byte[] key =
+          new SeriesKey(time, id)
+              .bytes(
+                  table.space().banded()
+                      ? SeriesKey.prefix(table.space(), Bands.ofRow(table, row), SeriesKey.ROW)
+                      : seriesPrefix);
       newKey = oldKey == null ? key : null;
       return key;
     }
-    return oldKey != null
-        ? oldKey
-        : Keys.start(table.space()).writeLong(nextRowIds(1)).toByteArray();
+    return oldKey != null ? oldKey : Bands.rowKey(table, nextRowIds(1), row);
   }
 
   private long newRowId() {
-    AppendedRows appending = timeColumn < 0 ? appending() : null;
+    AppendedRows appending = timeColumn < 0 ? appending(0) : null;
     return appending == null ? writes.space.lastRowId.incrementAndGet() : appending.newId();
   }
 
-  /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves.
+  /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves. Rows
+  /// that arrive from another shard could have the unused ids of a block, so a table with bands has
+  /// none.
   long nextRowIds(int count) {
     if (nextId + count - 1 > lastId) {
       long block =
-          watcher != null || drawnIds < ID_BLOCK_MIN || transaction.store.writers.get() == 1
+          watcher != null
+                  || table.space().banded()
+                  || drawnIds < ID_BLOCK_MIN
+                  || transaction.store.writers.get() == 1
               ? count
               : Math.clamp(drawnIds, count, ID_BLOCK_MAX);
       lastId = writes.space.lastRowId.addAndGet(block);
@@ -160,26 +174,35 @@ public final class TableRows {
     return nextId - count;
   }
 
+  /// Sealed segments take no more rows.
+  private boolean isSealed() {
+    return transaction.sealedEarly.contains(table.space());
+  }
+
   /// A synced table numbers its rows without gaps, unless it is a time series.
   public boolean mayAppend() {
     return transaction.store.gate.isOpen()
+        && !isSealed()
         && (watcher == null || timeColumn >= 0)
         && (table.series() == null || !table.series().deduplicates());
   }
 
   /// Returns null until the transaction has inserted enough rows for a segment, or is about to.
-  private @Nullable AppendedRows appending() {
+  private @Nullable AppendedRows appending(int band) {
+    if (appended != null && (appended.view.band != band || isSealed())) {
+      appended = null;
+    }
     if (appended == null
         && (transaction.tables.expectsBulk || isBulk(transaction.store.tuning, inserts))
         && mayAppend()) {
-      appended = transaction.tables.appending(writes, timeColumn >= 0);
+      appended = transaction.tables.appending(writes, band, timeColumn >= 0);
     }
     return appended;
   }
 
   /// Adds a row to a segment, if its key is new and follows the others.
   private boolean append(byte[] key, byte[] stored, boolean existing) {
-    AppendedRows rows = timeColumn < 0 ? appended : appending();
+    AppendedRows rows = timeColumn < 0 ? appended : appending(Bands.ofKey(table.space(), key));
     inserts++;
     if (rows == null || !(existing || key == newKey) || !rows.accepts(SeriesKey.of(key))) {
       return false;
@@ -190,7 +213,10 @@ public final class TableRows {
 
   /// Adds valid rows to a table without indexes, unless they are out of order.
   public boolean append(ColumnVector[] columns, int count, int following) {
-    AppendedRows rows = transaction.tables.appending(writes, timeColumn >= 0);
+    if (table.space().banded()) {
+      return false;
+    }
+    AppendedRows rows = transaction.tables.appending(writes, 0, timeColumn >= 0);
     appended = rows;
     if (times != null) {
       long[] micros = columns[timeColumn].longs;
@@ -325,6 +351,7 @@ public final class TableRows {
       @Nullable Object[] row,
       boolean existing) {
     Index primary = table.primaryKey();
+    useBand(key);
     if (seriesPrefix != null
         ? !append(key, stored, existing)
         : !pack(context, writes, key, stored, primary != null)) {
@@ -348,6 +375,12 @@ public final class TableRows {
     }
     for (IndexKeys keys : secondary) {
       addEntries(context, keys, key, row, existing);
+    }
+  }
+
+  void useBand(byte[] rowKey) {
+    if (table.space().banded()) {
+      SpaceState.of(writes).useBand(Bands.ofKey(table.space(), rowKey));
     }
   }
 
@@ -393,6 +426,27 @@ public final class TableRows {
     }
     for (IndexKeys keys : secondary) {
       removeEntries(context, keys, node.key, row);
+    }
+  }
+
+  /// Deletes a row and its index entries without a lock, and without counting it. The transaction
+  /// must keep out the row's writers before it commits, and repeat this for its later versions.
+  ///
+  /// @param inBands false to leave out the spaces with bands, in which a range is deleted instead
+  public void erase(StatementContext context, byte[] key, byte[] stored, boolean inBands) {
+    Object[] row = null;
+    if (inBands) {
+      transaction.write(writes.space.lock(writes, key, 0), null, 0);
+    }
+    for (IndexKeys keys : secondary) {
+      if (derivedKind(keys.index) != null) {
+        recordChange(keys.index, key);
+      } else if (inBands || !keys.index.space().banded()) {
+        row = row == null ? RowCodec.decode(table, stored) : row;
+        WriteSet set = writes(keys.index);
+        keys.entries(context, row, key)
+            .forEach(entry -> transaction.write(set.space.lock(set, entry, 0), null, 0));
+      }
     }
   }
 

@@ -176,7 +176,7 @@ final class TableParser {
     var _ = in.accept("hash");
     in.expect("(");
     options.put("distribute_by", in.name().text());
-    options.putIfAbsent("slot_index", "true");
+    options.putIfAbsent("slot_index", "auto");
     in.expect(")");
   }
 

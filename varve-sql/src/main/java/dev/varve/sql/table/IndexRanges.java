@@ -6,7 +6,9 @@ import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.IndexGroups;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.BandChoice;
 import dev.varve.sql.storage.row.IndexRange;
+import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.storage.statistics.KeyPieces;
 import dev.varve.sql.tuning.Threshold;
@@ -21,9 +23,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Ranges of an ordered index, in the index's order. The operands are the choices for each leading
-/// column, then the zone bounds, then the ends of the range on the next column.
+/// column, then the zone bounds, then the distribution value if it is given, then the ends of the
+/// range on the next column.
 ///
 /// @param optional whether a full scan may replace ranges that turn out to be large
+/// @param sorted whether a table with bands must keep the order
+/// @param placed whether an operand gives the distribution value of all wanted rows
 public record IndexRanges(
     Table table,
     Index index,
@@ -33,7 +38,9 @@ public record IndexRanges(
     End high,
     boolean reverse,
     boolean optional,
-    Skip skip)
+    Skip skip,
+    boolean sorted,
+    boolean placed)
     implements RowSource {
   /// The ranges are abandoned when they hold more than one in this many rows of a large table.
   private static final int INDEX_SHARE = 16;
@@ -94,7 +101,14 @@ public record IndexRanges(
     }
     if (index.holdsRows()) {
       return RowPieces.of(
-          KeyPieces.of(statement, table, index, ranges.getFirst(), reverse, request.columns()),
+          KeyPieces.of(
+              statement,
+              table,
+              index,
+              ranges.getFirst(),
+              reverse,
+              bands(request.operands()),
+              request.columns()),
           false,
           bounds(request.operands()));
     }
@@ -153,10 +167,19 @@ public record IndexRanges(
                 index,
                 skip.width > 0 ? skipping() : ranges.iterator(),
                 reverse,
+                bands(request.operands()),
                 request.columns());
       }
       RowCursor cursor =
-          request.statement().scan(table, index, ranges.get(opened++), reverse, request.columns());
+          request
+              .statement()
+              .scan(
+                  table,
+                  index,
+                  ranges.get(opened++),
+                  reverse,
+                  bands(request.operands()),
+                  request.columns());
       cursor.narrow(bounds);
       return cursor;
     }
@@ -205,6 +228,14 @@ public record IndexRanges(
     public boolean abandonedIndex() {
       return abandoned;
     }
+  }
+
+  private BandChoice bands(@Nullable Object[] arguments) {
+    Object value =
+        placed ? arguments[leading.stream().mapToInt(Choices::count).sum() + zones.size()] : null;
+    return value != null
+        ? new BandChoice(1 << Keys.band(table, value), sorted)
+        : sorted ? BandChoice.MERGED : BandChoice.UNSORTED;
   }
 
   private List<ZoneBound> bounds(@Nullable Object[] arguments) {

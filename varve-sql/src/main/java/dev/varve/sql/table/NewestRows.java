@@ -5,11 +5,13 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.BandChoice;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.series.LatestRows;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.Map;
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a time series at the times at which some group has its newest row. The operand, if
@@ -23,7 +25,7 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
     Index byTime = table.accessPaths().getFirst();
     SqlType type = table.columns().get(table.timeColumn()).type();
     Object earliest = request.operands().length == 0 ? null : request.operands()[0];
-    NavigableSet<Long> times =
+    NavigableMap<Long, Integer> times =
         LatestRows.times(
             statement,
             table,
@@ -31,20 +33,22 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
             earliest == null ? Long.MIN_VALUE : type.toLong(earliest));
     if (times == null) {
       IndexRange rest = new IndexRange(new Object[0], earliest, true, null, false);
-      return new CursorRows(statement.scan(table, byTime, rest, false, request.columns()));
+      return new CursorRows(
+          statement.scan(table, byTime, rest, false, BandChoice.UNSORTED, request.columns()));
     }
     CursorRows rows =
         new CursorRows(null) {
           @Override
           @Nullable RowCursor following() {
-            Long time = times.pollFirst();
+            Map.Entry<Long, Integer> time = times.pollFirstEntry();
             return time == null
                 ? null
                 : statement.scan(
                     table,
                     byTime,
-                    IndexRange.equalTo(type.fromLong(time)),
+                    IndexRange.equalTo(type.fromLong(time.getKey())),
                     false,
+                    new BandChoice(time.getValue(), true),
                     request.columns());
           }
         };

@@ -94,6 +94,8 @@ public enum Shortcut {
 
   /// The second pass of a move skips the column segments that the first has read.
   TAKEN_SEGMENTS,
+  /// A session's thread does the work of a statement on one shard that its node leads.
+  LOCAL_BRANCHES,
   /// The copy of a database reads its template's entries until it has its own.
   BORROWED_TABLES,
   /// A lookup by key, or an insert of one row, runs without operators.

@@ -1,5 +1,7 @@
 package dev.varve.sql.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Cursor;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
@@ -179,6 +181,17 @@ public final class BulkSink {
         && !isCrowded(bulk.set.space, packed.key(0), packed.key(packed.count() - 1));
   }
 
+  private boolean isCrowded(BulkWrites bulk) {
+    for (KeyRange part : bulk.set.space.parts()) {
+      byte[] first = bulk.edge(part, false);
+      if (first != null
+          && isCrowded(bulk.set.space, first, requireNonNull(bulk.edge(part, true)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns whether a B+Tree has so many keys in a range that it could not merge a run with them.
   private boolean isCrowded(SharedSpace space, byte[] first, byte[] last) {
     if (space.engine() != EngineKind.BTREE) {
@@ -311,8 +324,7 @@ public final class BulkSink {
       }
       if (dropped.test(space.space)) {
         bulk.adopted = List.of();
-      } else if (host.mayAdopt(space.space)
-          && (bulk.entries.isOrdered() || !isCrowded(space, bulk.edge(false), bulk.edge(true)))) {
+      } else if (host.mayAdopt(space.space) && (bulk.entries.isOrdered() || !isCrowded(bulk))) {
         freeing(bulk, SortedInserts::settle);
         bulk.adopted = FinalRuns.of(bulk, runsOf(bulk));
       } else {

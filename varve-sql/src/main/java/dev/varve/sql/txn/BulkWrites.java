@@ -54,9 +54,13 @@ final class BulkWrites implements Appended {
 
   /// Returns the least or the greatest key. There must be one.
   byte[] edge(boolean greatest) {
-    try (InsertScan scan = entries.scan(KeyRange.all(), greatest)) {
-      var _ = scan.next();
-      return scan.key.toArray();
+    return requireNonNull(edge(KeyRange.all(), greatest));
+  }
+
+  /// Likewise within a range, or null if it has no entry.
+  byte @Nullable [] edge(KeyRange range, boolean greatest) {
+    try (InsertScan scan = entries.scan(range, greatest)) {
+      return scan.next() ? scan.key.toArray() : null;
     }
   }
 

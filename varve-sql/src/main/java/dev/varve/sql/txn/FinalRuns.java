@@ -1,9 +1,14 @@
 package dev.varve.sql.txn;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.ByteSlice;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.SortedRun;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +24,18 @@ final class FinalRuns {
   private final List<SortedRun> written = new ArrayList<>();
   private @Nullable SortedRun open;
 
+  /// The keys at which a run must end. A B+Tree would merge it with the stored keys that follow.
+  private final Deque<byte[]> limits = new ArrayDeque<>();
+
   private FinalRuns(
       WriteSet set, Supplier<SortedRun> newRun, InsertMerge rest, Overrides overrides) {
     this.set = set;
     this.newRun = newRun;
     this.rest = rest;
     this.overrides = overrides;
+    if (set.space.engine() == EngineKind.BTREE) {
+      set.space.parts().forEach(part -> limits.add(requireNonNull(part.to())));
+    }
   }
 
   /// Returns durable runs, which the caller closes. The inserts stay readable.
@@ -73,6 +84,9 @@ final class FinalRuns {
         key != null && (limit == null || key.compareTo(limit) < 0);
         key = rest.peek()) {
       if (rest.next() && !overrides.has(key)) {
+        for (; !limits.isEmpty() && key.compareTo(limits.element()) >= 0; limits.remove()) {
+          finishOpen();
+        }
         if (open == null) {
           open = newRun.get();
           written.add(open);

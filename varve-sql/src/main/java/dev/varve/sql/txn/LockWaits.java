@@ -122,7 +122,9 @@ public final class LockWaits {
   /// Notes whom a session waits for on other nodes, and throws if that completes a cycle.
   public void waitsElsewhere(LockOwner waiter, List<LockOwner> holders) {
     if (holders.isEmpty()) {
-      remove(waiter);
+      if (waitsFor.containsKey(waiter)) {
+        remove(waiter);
+      }
     } else if (!holders.equals(waitsFor.get(waiter))) {
       add(waiter, holders);
     }
@@ -131,6 +133,12 @@ public final class LockWaits {
   /// Returns the sessions that a session waits for, directly or through some that do not yield.
   public Set<LockOwner> allBlockers(LockOwner waiter) {
     return reachable(blockers(waiter), true);
+  }
+
+  /// Returns whether a session that does not yield waits for this one.
+  public boolean isAwaited(LockOwner holder) {
+    return waitsFor.entrySet().stream()
+        .anyMatch(wait -> !wait.getKey().yields() && wait.getValue().contains(holder));
   }
 
   /// Returns whether a session is in a cycle, and has been queued longer than any other in it.

@@ -55,6 +55,11 @@ public abstract class SharedSpace {
   /// Returns the range of the keyspace that belongs to the space.
   protected abstract KeyRange keys();
 
+  /// Returns the ranges in each of which new keys tend to follow the stored ones.
+  protected List<KeyRange> parts() {
+    return List.of(keys());
+  }
+
   /// Returns the view through which the stored entries are read.
   protected abstract KeyspaceView latest();
 

@@ -10,6 +10,7 @@ import dev.varve.simulation.Simulation;
 import dev.varve.sql.shard.ModelLeader.State;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +53,8 @@ final class CommitScenario {
   private final double moves;
   private final double rowLocks;
   private final double tableLocks;
+  private final double storageFaults;
+  private final BitSet full = new BitSet();
   private Duration timeout;
   private boolean healed;
 
@@ -66,6 +69,7 @@ final class CommitScenario {
     moves = simulation.pick(List.of(0.0, 0.0, 0.2, 1.0));
     rowLocks = simulation.pick(List.of(0.0, 0.0, 0.5, 1.0));
     tableLocks = simulation.pick(List.of(0.0, 0.0, 0.0, 0.3));
+    storageFaults = simulation.pick(List.of(0.0, 0.0, 0.1));
   }
 
   static int shardOf(int key, Map<Integer, Integer> places) {
@@ -83,12 +87,7 @@ final class CommitScenario {
 
       @Override
       public void lead(long term) {
-        ModelLeader leader =
-            seat.shard == 0
-                ? new ModelCoordinator(CommitScenario.this, seat.node, state)
-                : new ModelShard(CommitScenario.this, seat.node, seat.shard, state);
-        leaders.put(seat, leader);
-        seat.node.spawn(() -> ModelLeader.attempt(leader::lead));
+        open(seat, state);
       }
 
       @Override
@@ -96,6 +95,36 @@ final class CommitScenario {
         requireNonNull(leaders.remove(seat)).ended = true;
       }
     };
+  }
+
+  private void open(Seat seat, State state) {
+    ModelLeader leader =
+        seat.shard == 0
+            ? new ModelCoordinator(this, seat.node, state)
+            : new ModelShard(this, seat.node, seat.shard, state);
+    leaders.put(seat, leader);
+    seat.node.spawn(() -> ModelLeader.attempt(leader::lead));
+  }
+
+  /// Opens a shard's database again, unless its term has ended.
+  void replace(ModelLeader closed) {
+    Seat seat = new Seat(closed.node, closed.shard);
+    if (leaders.get(seat) == closed) {
+      open(seat, closed.state);
+    }
+  }
+
+  boolean isFull(int shard) {
+    return !healed && full.get(shard);
+  }
+
+  private void disturbStorage(Node node) {
+    int shard = simulation.random().nextInt(SHARDS);
+    full.set(shard, simulation.chance(3 * storageFaults));
+    ModelLeader leader = leaders.get(new Seat(node, shard));
+    if (leader != null && leader.open && simulation.chance(storageFaults)) {
+      node.spawn(leader::reopen);
+    }
   }
 
   /// Runs a handler in a fiber of a shard's presumed leader. A repeated message runs once.
@@ -153,6 +182,7 @@ final class CommitScenario {
   /// Clients reach every node that believes it is the coordinator.
   private void startTransactions() {
     for (Node node : healed ? List.<Node>of() : nodes) {
+      disturbStorage(node);
       List<Integer> chosen =
           simulation
               .random()

@@ -45,6 +45,7 @@ final class ModelCoordinator extends ModelLeader {
 
   private final List<Barrier> barriers = new ArrayList<>();
   private final BitSet moving = new BitSet();
+  private final BitSet fenced = new BitSet();
 
   /// Whether a transaction holds or awaits the lock on the table of all keys.
   private boolean tableLocked;
@@ -111,11 +112,22 @@ final class ModelCoordinator extends ModelLeader {
     moving.set(key);
 
     Barrier barrier = Barrier.of(BitSet.valueOf(new long[] {1L << key}));
-    barriers.add(barrier);
     var _ =
-        attempt(() -> exclude(barrier, key, from))
-            && transact(cluster.history.begin(), run -> run.move(key, from, to));
+        transact(
+            cluster.history.begin(),
+            run -> {
+              // Only tables with bands are copied before their slots are locked.
+              if (cluster.simulation.chance(0.7)) {
+                run.copy(key, from, to);
+                cluster.dawdle(node);
+              }
+              fenced.set(key);
+              barriers.add(barrier);
+              exclude(barrier, key, from);
+              run.move(key, from, to);
+            });
     barriers.remove(barrier);
+    fenced.clear(key);
     moving.clear(key);
   }
 
@@ -234,8 +246,8 @@ final class ModelCoordinator extends ModelLeader {
 
   private final class Run implements CommitRound.Effects {
     final History.Transaction record;
-    final Map<Integer, List<Integer>> view = Map.copyOf(state.rows);
-    final Sequencer.Snapshot snapshot = sequencer.open(state.decisions::containsKey);
+    Map<Integer, List<Integer>> view = Map.copyOf(state.rows);
+    Sequencer.Snapshot snapshot = sequencer.open(state.decisions::containsKey);
     final boolean keyed = cluster.simulation.chance(0.85);
     final Map<Integer, Integer> places = Map.copyOf(state.places);
     final int earlierMoves = moves.size();
@@ -276,8 +288,24 @@ final class ModelCoordinator extends ModelLeader {
               });
     }
 
-    void move(int key, int from, int to) {
-      List<Integer> value = readAll(from).getOrDefault(key, List.of());
+    /// Copies the source's latest value, which it reads once it has reached a new snapshot.
+    void copy(int key, int from, int to) {
+      snapshot.close();
+      view = Map.copyOf(state.rows);
+      snapshot = sequencer.open(state.decisions::containsKey);
+      require(sequencer.covers(snapshot.number(), from));
+      Map<Integer, List<Integer>> latest =
+          from == 0
+              ? view
+              : ask(
+                  from,
+                  (remote, agenda) -> {
+                    remote.viewAt(agenda.tick(snapshot.number()));
+                    var rows = remote.rows();
+                    remote.confirmReads();
+                    return rows;
+                  });
+      List<Integer> value = latest.getOrDefault(key, List.of());
       if (!value.isEmpty()) {
         place(to, key, value);
         // A value that stays stands for an empty range, in which a validation finds no change.
@@ -285,6 +313,10 @@ final class ModelCoordinator extends ModelLeader {
           place(from, key, List.of());
         }
       }
+    }
+
+    void move(int key, int from, int to) {
+      copy(key, from, to);
       moved.put(key, to);
       snapshot.close();
       commit(false);
@@ -292,8 +324,11 @@ final class ModelCoordinator extends ModelLeader {
     }
 
     private void place(int target, int key, List<Integer> value) {
-      visited.add(target);
-      written.add(target);
+      boolean begun = written.contains(target);
+      if (!begun) {
+        visited.add(target);
+        written.add(target);
+      }
       if (target == 0) {
         ModelCoordinator.this.place(record.id, key, value);
       } else {
@@ -301,6 +336,7 @@ final class ModelCoordinator extends ModelLeader {
             target,
             (remote, agenda) -> {
               remote.viewAt(agenda.tick(snapshot.number()));
+              require(begun == remote.parts.containsKey(record.id));
               remote.place(record.id, key, value);
               return true;
             });
@@ -311,7 +347,7 @@ final class ModelCoordinator extends ModelLeader {
     private void lockSlot(int key) {
       require(!tableLocked || holdsTable || slotLocks.containsKey(record.id));
       if (slotLocks.computeIfAbsent(record.id, _ -> new TreeSet<>()).add(key)) {
-        require(!moving.get(key));
+        require(!fenced.get(key));
         require(moves.lastIndexOf(key) < earlierMoves);
         require(CommitScenario.shardOf(key, places) == CommitScenario.shardOf(key, state.places));
       }
@@ -455,6 +491,7 @@ final class ModelCoordinator extends ModelLeader {
       write(
           () -> {
             ModelCoordinator.this.validate(part);
+            requireSpace();
             onFailure = Outcome.UNKNOWN;
             cluster.mayStrike();
             return records

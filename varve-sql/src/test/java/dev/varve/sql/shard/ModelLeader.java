@@ -42,7 +42,7 @@ abstract class ModelLeader {
 
     boolean committing;
 
-    /// A move's row locks do not keep others from inserting, so the model gives it none.
+    /// A move locks no rows.
     boolean moves;
   }
 
@@ -115,6 +115,33 @@ abstract class ModelLeader {
   final void flush() {
     while (!deferred.isEmpty()) {
       deferred.removeFirst().run();
+    }
+  }
+
+  /// Ends this database although its node still leads. The next opens once its entries are applied.
+  final void reopen() {
+    if (!ended) {
+      flush();
+      ended = true;
+      node.spawn(
+          () -> {
+            if (attempt(this::drain)) {
+              cluster.replace(this);
+            }
+          });
+    }
+  }
+
+  /// Rejects an entry that cannot use the reserve of a full shard.
+  final void requireSpace() {
+    require(!cluster.isFull(shard));
+  }
+
+  /// A leader that cannot store such an entry even in the reserve opens its database again.
+  final void requireReserve() {
+    if (cluster.isFull(shard) && cluster.simulation.chance(0.3)) {
+      reopen();
+      throw new Rejected();
     }
   }
 

@@ -247,6 +247,7 @@ final class ModelShard extends ModelLeader
   }
 
   private void storeHorizon() {
+    requireReserve();
     Tick horizon = order.horizon();
     write(() -> entry(Tick.ZERO, Map.of(), order.horizon()));
     order.stored(horizon);
@@ -285,6 +286,10 @@ final class ModelShard extends ModelLeader
         () -> {
           validate(part);
           require(admission.test(id));
+          if (cluster.isFull(shard)) {
+            order.replicated(id);
+            throw new Rejected();
+          }
           lastAlone = submit(entry(Tick.ZERO, part.writes, order.horizon()));
         });
     drain();
@@ -313,6 +318,7 @@ final class ModelShard extends ModelLeader
       Consumer<Supplier<Consumer<State>>> writer) {
     writer.accept(
         () -> {
+          requireSpace();
           validate(part);
           return replica -> replica.intents.put(id, part.writes);
         });
@@ -320,6 +326,7 @@ final class ModelShard extends ModelLeader
     vote.run();
     if (node.await(outcome)) {
       cluster.dawdle(node);
+      requireReserve();
       CompletableFuture<Boolean> stored = new CompletableFuture<>();
       if (early) {
         locked(() -> submitLater(entry(id, part.writes, order.horizon()), stored));

@@ -59,6 +59,7 @@ record NearestPlanner(Estimates estimates, Goal goal) {
     List<SortKey> rest = goal.order().subList(1, goal.order().size());
     return rest.isEmpty()
         || (primary != null
+            && !primary.space().banded()
             && rest.equals(
                 primary.columns().stream()
                     .map(i -> SortKey.ascending(scan.columns().get(i)))

@@ -35,6 +35,8 @@ final class ScanPlanner {
   static final double GET_COST = 15;
   static final double SEEK_COST = 30;
   private static final double ENTRY_COST = 2;
+  private static final double MERGE_COST = 4;
+  private static final double BANDS_PER_SHARD = 8;
 
   /// Entries are tested before their rows are fetched if at most this share passes.
   private static final double TESTED_SHARE_MAX = 0.5;
@@ -201,7 +203,7 @@ final class ScanPlanner {
       if (access instanceof Access.Search || access instanceof Access.Terms) {
         filters.add(access);
       } else if (access instanceof Access.Range r
-          && r.operands().size() > r.zones().size()
+          && r.operands().size() > r.zones().size() + (r.place() == null ? 0 : 1)
           && (!index.primary() || r.equals(best))) {
         filters.add(new Access.Range(index, r.prefix(), r.low(), r.high(), false, false));
       }
@@ -471,7 +473,14 @@ final class ScanPlanner {
         index.space().columnar() ? zones(column(index, 0)) : new ArrayList<>();
     boolean partial = index.shape().predicate() != null;
     boolean covered = covers(index);
-    if (used.isEmpty() && direction == 0 && zones.isEmpty() && !partial && !covered) {
+    boolean spread = isSpread(index, next);
+    Scalar place = spread ? place() : null;
+    if (used.isEmpty()
+        && direction == 0
+        && zones.isEmpty()
+        && (place == null || !index.holdsRows())
+        && !partial
+        && !covered) {
       return null;
     }
     List<Scalar> rest = without(used);
@@ -502,9 +511,26 @@ final class ScanPlanner {
                 : tests.isEmpty()
                     ? rowCost + GET_COST
                     : ENTRY_COST + (rowCost + GET_COST) * estimates.storedShare(scan, tests);
+    if (place != null) {
+      rows = Math.max(Math.min(rows, resultRows), rows / BANDS_PER_SHARD);
+    } else if (spread) {
+      seeks *= BANDS_PER_SHARD;
+      perRow += direction == 0 ? 0 : MERGE_COST;
+    }
     Candidate found =
         finish(
-            new Access.Range(index, prefix, low, high, direction < 0, optional, zones, skip, tests),
+            new Access.Range(
+                index,
+                prefix,
+                low,
+                high,
+                direction < 0,
+                optional,
+                zones,
+                skip,
+                tests,
+                direction != 0,
+                place),
             rows,
             seeks * SEEK_COST + rows * perRow,
             direction != 0,
@@ -517,6 +543,30 @@ final class ScanPlanner {
             found.cost(),
             found.startup() + found.cost() * shareBeforeMatches(used),
             true);
+  }
+
+  /// Returns whether the entries with equal values in the first columns lie in several bands.
+  private boolean isSpread(Index index, int columns) {
+    return index.space().banded()
+        && !index
+            .columns()
+            .subList(0, columns)
+            .contains(requireNonNull(scan.table().distribution()).column());
+  }
+
+  /// Returns the only distribution value that the conditions allow, or null.
+  private @Nullable Scalar place() {
+    Var column = scan.columns().get(requireNonNull(scan.table().distribution()).column());
+    return restrictions.stream()
+        .filter(
+            r ->
+                r.column() == column
+                    && r.op() == Op.EQ
+                    && r.values().size() == 1
+                    && r.array() == null)
+        .map(r -> r.values().getFirst())
+        .findFirst()
+        .orElse(null);
   }
 
   /// Estimates the share of an ordered scan that precedes its first match, because a bounded column

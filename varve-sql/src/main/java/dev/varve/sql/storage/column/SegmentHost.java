@@ -18,5 +18,5 @@ public interface SegmentHost {
   ColumnCache cache();
 
   /// Asks for a segment to be rewritten with its loose entries, in the background.
-  void requestMerge(Space space, SeriesKey last);
+  void requestMerge(SeriesView view, SeriesKey last);
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The rows of the column store in a key range: its segments, merged with its loose entries and
 /// with any writes that are not stored yet.
-public final class SeriesEntries implements Entries {
+public final class SeriesEntries implements ColumnScan.BySegment {
   /// A batch ends early at this size, which bounds the memory of wide rows.
   private static final int BATCH_BYTES = 1 << 20;
 
@@ -86,24 +86,24 @@ public final class SeriesEntries implements Entries {
     return this;
   }
 
-  /// Chooses the columns of [#readRow] and [#readBatch], and the bounds for skipping segments.
+  @Override
   public void select(Table table, int[] columns, List<ZoneBound> bounds) {
     this.table = table;
     this.columns = columns;
     this.bounds = bounds;
   }
 
-  /// Lets batches hold codes of dictionaries.
+  @Override
   public void encode() {
     encodes = true;
   }
 
-  /// Leaves the marked columns of each batch to [#fill].
+  @Override
   public void defer(boolean[] late) {
     deferred = late;
   }
 
-  /// Offers each segment that the scan would return whole, and skips those that are accepted.
+  @Override
   public void summarize(Predicate<WholeSegment> accepts) {
     summary = accepts;
   }
@@ -114,7 +114,7 @@ public final class SeriesEntries implements Entries {
     skipped = accepts;
   }
 
-  /// Adds a bound, in place of any on the same side of its column.
+  @Override
   public void narrow(ZoneBound bound) {
     laterBounds.removeIf(old -> old.column() == bound.column() && old.upper() == bound.upper());
     laterBounds.add(bound);
@@ -183,7 +183,7 @@ public final class SeriesEntries implements Entries {
     if (low < high
         && ++looseInSegment == SegmentLimits.changesMax(segment().rows) + RUN_ROWS
         && loose instanceof Stored) {
-      view.host.requestMerge(view.space, segment().last);
+      view.host.requestMerge(view, segment().last);
     }
   }
 
@@ -330,7 +330,7 @@ public final class SeriesEntries implements Entries {
     }
   }
 
-  /// Reads a deferred column for some rows of the last batch.
+  @Override
   public void fill(int column, int[] rows, int count, ColumnVector into) {
     requireNonNull(batch).read(column, rows, count, into, encodes);
   }

@@ -1,10 +1,13 @@
 package dev.varve.sql.storage.column;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Segments do not overlap and are keyed by their last row. *Loose* entries hold recent and late
 /// rows, and override a segment's row with the same key. An empty loose entry deletes it.
 ///
+/// Each [band][Bands] of a space is a column store with a view of its own. The view of the whole
+/// space then serves only [#get], [#split] and [#size].
+///
 /// @threads one at a time, except for [#get]
 public final class SeriesView implements Segment.Source {
   public final SegmentHost host;
@@ -29,23 +35,64 @@ public final class SeriesView implements Segment.Source {
   public final byte[] segmentPrefix;
   public final byte[] partPrefix;
   public final byte[] sizeKey;
+
+  /// The band, which is 0 in a space without bands and [Bands#ANY] for all of them.
+  public final int band;
+
+  private final @Nullable SeriesView[] bands;
   private final boolean isSnapshot;
   private WeakReference<@Nullable Segment> recent = new WeakReference<>(null);
   private boolean fetchesRows;
   private int uncountedKeyBytes = -1;
 
   public SeriesView(SegmentHost host, Space space, KeyspaceView stored, boolean isSnapshot) {
+    this(host, space, space.banded() ? Bands.ANY : 0, stored, isSnapshot);
+  }
+
+  private SeriesView(
+      SegmentHost host, Space space, int band, KeyspaceView stored, boolean isSnapshot) {
+    this.band = band;
+    bands = new SeriesView[band == Bands.ANY ? Bands.COUNT : 0];
     this.host = host;
     this.space = space;
     this.stored = stored;
     this.isSnapshot = isSnapshot;
-    rowPrefix = SeriesKey.prefix(space, SeriesKey.ROW);
-    segmentPrefix = SeriesKey.prefix(space, SeriesKey.SEGMENT);
-    partPrefix = SeriesKey.prefix(space, SeriesKey.PART);
-    sizeKey = SeriesKey.prefix(space, SeriesKey.SIZE);
+    rowPrefix = SeriesKey.prefix(space, band, SeriesKey.ROW);
+    segmentPrefix = SeriesKey.prefix(space, band, SeriesKey.SEGMENT);
+    partPrefix = SeriesKey.prefix(space, band, SeriesKey.PART);
+    sizeKey = SeriesKey.prefix(space, band, SeriesKey.SIZE);
+  }
+
+  /// Returns the view of a band, or this one if the space has none.
+  public synchronized SeriesView band(int number) {
+    if (band != Bands.ANY) {
+      assert number == band : "read another band";
+      return this;
+    }
+    SeriesView known = bands[number];
+    if (known == null) {
+      bands[number] = known = new SeriesView(host, space, number, stored, isSnapshot);
+    }
+    return known;
+  }
+
+  /// Returns the view of a key's band.
+  public SeriesView bandOf(byte[] key) {
+    return band == Bands.ANY ? band(Bands.ofKey(space, key)) : this;
+  }
+
+  /// Returns the view of a range's band.
+  public SeriesView bandOf(KeyRange range) {
+    return band == Bands.ANY ? bandOf(requireNonNull(range.from())) : this;
+  }
+
+  /// Returns the views of all bands, or only this one.
+  public List<SeriesView> bands() {
+    return band == Bands.ANY ? Bands.in(Bands.ALL).mapToObj(this::band).toList() : List.of(this);
   }
 
   public Cursor segments() {
+    assert band != Bands.ANY : "read segments without their band";
     return stored.cursor(KeyRange.prefix(segmentPrefix));
   }
 
@@ -130,6 +177,9 @@ public final class SeriesView implements Segment.Source {
   ///
   /// @param slots those that will be read, or null for all
   public synchronized byte @Nullable [] get(byte[] rowKey, @Nullable BitSet slots) {
+    if (band == Bands.ANY) {
+      return bandOf(rowKey).get(rowKey, slots);
+    }
     // Rows move only from loose entries to segments, so reading in that order never misses one.
     byte[] loose = stored.get(rowKey);
     if (loose != null) {
@@ -150,7 +200,7 @@ public final class SeriesView implements Segment.Source {
   }
 
   public SeriesView at(Snapshot snapshot) {
-    return new SeriesView(host, space, host.at(space, snapshot), true);
+    return new SeriesView(host, space, band, host.at(space, snapshot), true);
   }
 
   private byte @Nullable [] find(SeriesKey key, @Nullable BitSet slots) {
@@ -167,6 +217,11 @@ public final class SeriesView implements Segment.Source {
 
   /// Divides a range of row keys between segments, into pieces of about this many rows.
   public List<KeyRange> split(KeyRange range, int rows) {
+    if (band == Bands.ANY) {
+      return Bands.split(space, range).stream()
+          .flatMap(part -> bandOf(part).split(part, rows).stream())
+          .toList();
+    }
     List<KeyRange> pieces = new ArrayList<>();
     KeyRange rest = range.intersect(KeyRange.prefix(rowPrefix));
     byte[] from = rest.from();
@@ -192,6 +247,9 @@ public final class SeriesView implements Segment.Source {
 
   /// Returns the recorded size of all segments and loose entries.
   public long size() {
+    if (band == Bands.ANY) {
+      return bands().stream().mapToLong(SeriesView::size).sum();
+    }
     byte[] size = stored.get(sizeKey);
     return size == null ? 0 : ByteBuffer.wrap(size).getLong();
   }

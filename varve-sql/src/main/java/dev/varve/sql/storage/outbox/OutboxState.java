@@ -90,6 +90,11 @@ final class OutboxState {
   }
 
   byte[] encode() {
+    assert lostInFlight >= 0 && (lostInFlight == 0 || token != 0)
+        : "a loss is reported by no batch";
+    assert spans.stream().allMatch(span -> span.through() <= horizon)
+            && (flight == null || flight.through() <= horizon)
+        : "rows above the horizon would be sent twice";
     ByteBuffer out =
         ByteBuffer.allocate(
             2

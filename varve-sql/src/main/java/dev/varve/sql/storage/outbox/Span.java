@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
 record Span(SeriesKey from, SeriesKey to, long after, long through, boolean again) {
   static final int BYTES = 6 * Long.BYTES + 1;
 
+  Span {
+    assert !from.isAfter(to) && after <= through : "a span ends before its start";
+  }
+
   private static int compare(SeriesKey a, SeriesKey b) {
     return a.time() != b.time() ? Long.compare(a.time(), b.time()) : Long.compare(a.id(), b.id());
   }

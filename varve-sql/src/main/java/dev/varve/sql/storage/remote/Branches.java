@@ -6,6 +6,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.shard.Tick;
+import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.SqlTransaction;
@@ -14,6 +15,7 @@ import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The branches of one transaction on data shards.
 ///
@@ -62,6 +65,11 @@ public abstract sealed class Branches implements Participant
   private boolean ended;
   private byte[] checkedConstraints = ShardMessage.EMPTY;
   private volatile boolean abandoned;
+
+  // Guarded by this: whether the session's thread is doing work that can be cancelled, and why it
+  // has been.
+  private boolean helping;
+  private @Nullable RuntimeException interruption;
 
   Branches(Coordinator coordinator, SqlTransaction transaction, long id) {
     this.coordinator = coordinator;
@@ -183,6 +191,43 @@ public abstract sealed class Branches implements Participant
     }
   }
 
+  /// Does a shard's work on the session's thread.
+  void help(Runnable work, boolean cancellable) {
+    Interrupts session = transaction.session();
+    boolean working = session.setWorking(false);
+    synchronized (this) {
+      helping = cancellable;
+    }
+    WorkMeter.runUnchecked(() -> CommitAdditions.without(work));
+    RuntimeException reason;
+    synchronized (this) {
+      helping = false;
+      reason = interruption;
+      interruption = null;
+    }
+    transaction.store().lockWaits.waitsElsewhere(session, List.of());
+    session.setWorking(working);
+    if (reason != null) {
+      throw reason;
+    }
+  }
+
+  /// Makes the checks of [#await] for a session that [helps][#help], and returns whether one
+  /// failed.
+  synchronized boolean interruptsHelp() {
+    if (helping && interruption == null) {
+      LockWaits waits = transaction.store().lockWaits;
+      try {
+        transaction.session().check();
+        waits.waitsElsewhere(transaction.session(), blockers());
+      } catch (RuntimeException e) {
+        waits.waitsElsewhere(transaction.session(), List.of());
+        interruption = e;
+      }
+    }
+    return interruption != null;
+  }
+
   /// The victim of a deadlock keeps its locks until the shards have ended its waits. Otherwise the
   /// survivor would go on, find the same cycle on a shard, and fail too.
   private void noteWait(LockWaits waits, Interrupts session) {
@@ -244,7 +289,10 @@ public abstract sealed class Branches implements Participant
     List<CompletableFuture<byte[]>> replies = new ArrayList<>();
     for (RemoteBranch branch : chosen) {
       step.accept(branch);
-      replies.add(branch.send(delivery, null));
+      replies.add(
+          delivery == RemoteBranch.Delivery.COMMIT
+              ? branch.sendAndHelp(delivery, null)
+              : branch.send(delivery, null));
     }
     replies.forEach(reply -> await(reply, delivery == RemoteBranch.Delivery.PATIENT));
   }

@@ -91,6 +91,12 @@ public final class LeaderBranches extends Branches {
     }
   }
 
+  /// See [SlotLocks#awaitWriters].
+  public void awaitWriters(BitSet slots) {
+    locksSlots = true;
+    leader.slotLocks.awaitWriters(transaction.session(), slots);
+  }
+
   void noteRead(SlotMap map, long commit, BitSet slots) {
     if (transaction.validatesReads()) {
       readMap = map;
@@ -265,11 +271,17 @@ public final class LeaderBranches extends Branches {
 
   @Override
   public void close() {
+    unlockSlots();
+    super.close();
+  }
+
+  /// Releases all locks on slots.
+  public void unlockSlots() {
     if (locksSlots) {
       locksSlots = false;
       leader.slotLocks.release(transaction.session());
     }
     barriers.forEach(Runnable::run);
-    super.close();
+    barriers.clear();
   }
 }

@@ -161,6 +161,7 @@ final class LeaderStatement extends StatementShards {
     }
     owner.lockSlots(wanted, false);
     writes = true;
+    alone &= wanted.cardinality() == 1;
     if (!slots().agrees(coordinator.slots, wanted)
         || coordinator.moves.anyAfter(context.view().commit, wanted)) {
       throw transaction.conflict();

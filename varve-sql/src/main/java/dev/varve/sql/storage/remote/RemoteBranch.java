@@ -3,6 +3,8 @@ package dev.varve.sql.storage.remote;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardMessage;
+import dev.varve.sql.shard.WaitingThread;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
@@ -124,6 +126,21 @@ final class RemoteBranch {
     return result;
   }
 
+  /// Like [#send], for a caller that has nothing to do until the reply. A shard in this process
+  /// then works on the caller's thread. The steps must not continue after their reply, as a vote
+  /// does.
+  CompletableFuture<byte[]> sendAndHelp(Delivery delivery, @Nullable StatementShards statement) {
+    if (!owner.coordinator.store.tuning.allows(Shortcut.LOCAL_BRANCHES)) {
+      return send(delivery, statement);
+    }
+    List<CompletableFuture<byte[]>> reply = new ArrayList<>(1);
+    Runnable work = WaitingThread.sending(() -> reply.add(send(delivery, statement)));
+    if (work != null) {
+      owner.help(work, delivery == Delivery.PATIENT);
+    }
+    return reply.getFirst();
+  }
+
   SqlException unavailable() {
     return new SqlException(
         SqlState.SERIALIZATION_FAILURE,
@@ -229,6 +246,9 @@ final class RemoteBranch {
         ids.add(in.number());
       }
       blockers = ids;
+      if (owner.interruptsHelp()) {
+        cancelledThrough = number;
+      }
       transmit(owner.request(ShardMessage.POLL).number(sequence).flag(isCancelled()).toBytes());
     }
 

@@ -130,6 +130,18 @@ public final class RemoteRows {
     return shards.shardOf(slot);
   }
 
+  /// Likewise for many slots.
+  public int[] place(int[] slots) {
+    BitSet wanted = new BitSet();
+    Arrays.stream(slots).forEach(wanted::set);
+    wanted.andNot(held);
+    if (!wanted.isEmpty()) {
+      shards.write(wanted);
+      held.or(wanted);
+    }
+    return Arrays.stream(slots).map(shards::shardOf).toArray();
+  }
+
   /// Returns all shards but the local one, and keeps more from joining.
   List<Integer> others() {
     shards.writeAll();

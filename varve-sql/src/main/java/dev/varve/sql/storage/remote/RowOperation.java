@@ -40,8 +40,20 @@ public enum RowOperation {
   RUN_ACTIONS(27),
   /// Names the columns that have new values in the following copies. The default is all.
   REWRITE(28),
-  /// Precedes `CLAIM` or `LOCK`, and says how it treats a changed row. It needs cluster version 4.
-  ON_CHANGE(29);
+  /// Precedes `CLAIM` or `LOCK`, and says how it treats a changed row. This and the later ones need
+  /// cluster version 4.
+  ON_CHANGE(29),
+  /// Returns a page of a `Departure`.
+  DEPART(30),
+  /// Applies such a page.
+  ARRIVE(31),
+  /// Writes the bulk of a move ahead of its commit.
+  SEAL_EARLY(32),
+  /// Takes a step of a `BandConversion`.
+  CONVERT(33),
+  /// Inserts valid rows in their stored form.
+  INSERT_STORED(34),
+  VERIFY(35);
 
   private static final List<RowOperation> ALL = List.of(values());
 

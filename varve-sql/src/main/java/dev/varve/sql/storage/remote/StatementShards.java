@@ -21,6 +21,9 @@ public abstract sealed class StatementShards implements ShardAccess
     permits LeaderStatement, DeputyStatement {
   private static final int MESSAGE_BYTES_MAX = 48 << 20;
 
+  /// A larger request is part of a load, whose sender prepares the next meanwhile.
+  private static final int HELPED_BYTES_MAX = 16 << 10;
+
   /// Whether a counterpart only collects its locks.
   private volatile boolean stale;
 
@@ -47,6 +50,9 @@ public abstract sealed class StatementShards implements ShardAccess
   private final Map<Integer, CompletableFuture<byte[]>> lastCalls = new HashMap<>(4);
 
   boolean writes;
+
+  /// False if the statement may write on several shards, which should then work at the same time.
+  boolean alone = true;
 
   /// Whether the result is being read, so that the statement cannot run again.
   private boolean streams;
@@ -130,7 +136,15 @@ public abstract sealed class StatementShards implements ShardAccess
         .flag(last)
         .bytes(request);
     live.set(shard, !last);
-    return send(branch);
+    if (request.length > HELPED_BYTES_MAX
+        || !alone
+        || opened.cardinality() > 1
+        || declared.cardinality() > 1) {
+      return send(branch);
+    }
+    CompletableFuture<byte[]> reply = branch.sendAndHelp(RemoteBranch.Delivery.PATIENT, this);
+    lastCalls.put(shard, reply);
+    return reply;
   }
 
   private CompletableFuture<byte[]> send(RemoteBranch branch) {

@@ -46,6 +46,17 @@ public final class Keys {
     return start(new KeyWriter(), space);
   }
 
+  /// Starts a key with its [band][Bands], if the space has bands.
+  public static KeyWriter start(Space space, int band) {
+    return start(new KeyWriter(), space, band);
+  }
+
+  private static KeyWriter start(KeyWriter key, Space space, int band) {
+    return space.banded()
+        ? start(key, space).writeByte(Bands.FIRST_BYTE + band)
+        : start(key, space);
+  }
+
   private static KeyWriter start(KeyWriter key, Space space) {
     return space.id() < LONG_ID
         ? key.writeByte(space.id())
@@ -64,7 +75,12 @@ public final class Keys {
     return concat(prefix, Arrays.copyOfRange(key, start, key.length));
   }
 
-  static int prefixLength(Space space) {
+  /// Returns the length of a key before its fields.
+  public static int prefixLength(Space space) {
+    return idLength(space) + (space.banded() ? 1 : 0);
+  }
+
+  static int idLength(Space space) {
     return space.id() < LONG_ID ? 1 : 1 + Integer.BYTES;
   }
 
@@ -75,7 +91,15 @@ public final class Keys {
   /// Encodes the index's columns, taking their values from these positions of `row`.
   public static byte[] of(
       Table table, Index index, @Nullable Object[] row, List<Integer> positions) {
-    KeyWriter key = start(index.space());
+    int part = placingPart(table, index, positions.size());
+    return of(
+        table, index, row, positions, part < 0 ? Bands.ANY : band(table, row[positions.get(part)]));
+  }
+
+  /// Likewise for a row whose band is known.
+  public static byte[] of(
+      Table table, Index index, @Nullable Object[] row, List<Integer> positions, int band) {
+    KeyWriter key = start(index.space(), band);
     for (int i = 0; i < positions.size(); i++) {
       field(key, table, index, i, row[positions.get(i)]);
     }
@@ -105,11 +129,20 @@ public final class Keys {
               && parts[i].get(from) instanceof Long
               && parts[i].type.isInteger();
     }
+    int placing = placingPart(table, index, parts.length);
+    int skipped = skippedInEntries(table, index);
     int[] offsets = new int[count + 1];
     out.clear();
     for (int done = 0, row = from; done < count; row++) {
       boolean distinct = index.unique();
-      start(out, index.space());
+      int band =
+          !index.space().banded()
+              ? 0
+              : rowKeys == null
+                  ? band(table, parts[placing].get(row))
+                  : (rowKeys.bytes()[rowKeys.offsets()[done] + skipped - 1] & 0xff)
+                      - Bands.FIRST_BYTE;
+      start(out, index.space(), band);
       for (int i = 0; i < parts.length; i++) {
         if (unboxed[i] && !parts[i].nulls[row]) {
           out.descending(descending[i]);
@@ -122,12 +155,42 @@ public final class Keys {
       if (out.descending(false).size() - offsets[done] > BYTES_MAX || out.size() > 1 << 20) {
         return null;
       }
-      for (int i = 0; rowKeys != null && !distinct && i < rowKeys.length(done); i++) {
+      for (int i = skipped; rowKeys != null && !distinct && i < rowKeys.length(done); i++) {
         out.writeByte(rowKeys.bytes()[rowKeys.offsets()[done] + i]);
       }
       offsets[++done] = out.size();
     }
     return new ByteStrings(out.toByteArray(), offsets, count);
+  }
+
+  /// Returns the part among the first of a key that decides its band, or -1.
+  private static int placingPart(Table table, Index index, int parts) {
+    int part =
+        index.space().banded()
+            ? index.columns().indexOf(requireNonNull(table.distribution()).column())
+            : -1;
+    return part < parts ? part : -1;
+  }
+
+  /// Returns the only band in which a table can have rows whose distribution value equals this one.
+  public static int band(Table table, @Nullable Object value) {
+    SqlType type = table.columns().get(requireNonNull(table.distribution()).column()).type();
+    return value == null
+        ? 0
+        : Bands.ofValue(value instanceof Long && type.isInteger() ? value : nearest(value, type));
+  }
+
+  /// Appends a row's key to its key in an ordered index.
+  public static byte[] entry(Table table, Index index, byte[] key, byte[] rowKey) {
+    int skipped = skippedInEntries(table, index);
+    byte[] both = Arrays.copyOf(key, key.length + rowKey.length - skipped);
+    System.arraycopy(rowKey, skipped, both, key.length, rowKey.length - skipped);
+    return both;
+  }
+
+  /// Without the row key's band, equal entries of different bands merge in primary key order.
+  private static int skippedInEntries(Table table, Index index) {
+    return index.space().banded() ? prefixLength(table.space()) : 0;
   }
 
   /// Encodes the keys of consecutive row ids.
@@ -185,8 +248,12 @@ public final class Keys {
     return both;
   }
 
+  private static int bytesMax(Index index) {
+    return BYTES_MAX + (index.space().banded() ? 1 : 0);
+  }
+
   private static byte[] checked(byte[] key, Index index) {
-    if (key.length > BYTES_MAX) {
+    if (key.length > bytesMax(index)) {
       throw new SqlException(
           SqlState.PROGRAM_LIMIT_EXCEEDED,
           "a key of "
@@ -201,7 +268,8 @@ public final class Keys {
 
   /// Encodes search values for the leading columns; returns null if no row can equal them.
   public static byte @Nullable [] prefix(Table table, Index index, @Nullable Object[] values) {
-    KeyWriter key = start(index.space());
+    int part = placingPart(table, index, values.length);
+    KeyWriter key = start(index.space(), part < 0 ? Bands.ANY : band(table, values[part]));
     for (int i = 0; i < values.length; i++) {
       Object value = values[i];
       SqlType type = type(table, index, i);
@@ -218,10 +286,11 @@ public final class Keys {
       field(key, table, index, i, value);
     }
     byte[] bytes = key.toByteArray();
-    return bytes.length > BYTES_MAX ? null : bytes;
+    return bytes.length > bytesMax(index) ? null : bytes;
   }
 
-  /// Returns the keys of a range, or null if it is empty.
+  /// Returns the keys of a range, or null if it is empty. They may have to be
+  /// [expanded][Bands#expand].
   public static @Nullable KeyRange range(Table table, Index index, IndexRange range) {
     byte[] prefix = prefix(table, index, range.equal());
     if (prefix == null) {

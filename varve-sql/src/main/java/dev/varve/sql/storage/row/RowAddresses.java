@@ -47,8 +47,11 @@ public final class RowAddresses {
     }
     byte[] marked = number.shiftRight(TidType.BITS).toByteArray();
     byte[] key = Keys.concat(start.toByteArray(), Arrays.copyOfRange(marked, 1, marked.length));
+    int marker = Keys.prefixLength(table.space());
     if (table.series() != null
-        && (marked.length != 2 + 2 * Long.BYTES || marked[1] != SeriesKey.ROW)) {
+        && (key.length != marker + 1 + 2 * Long.BYTES
+            || key[marker] != SeriesKey.ROW
+            || Integer.compareUnsigned(Bands.ofKey(table.space(), key), Bands.COUNT) >= 0)) {
       return null;
     }
     return key.length <= Keys.BYTES_MAX && of(table, key).equals(address) ? key : null;

@@ -31,6 +31,11 @@ public record SeriesKey(long time, long id) {
     return Keys.start(space).writeByte(marker).toByteArray();
   }
 
+  /// Likewise within a [band][Bands], if the space has bands.
+  public static byte[] prefix(Space space, int band, int marker) {
+    return Keys.start(space, band).writeByte(marker).toByteArray();
+  }
+
   /// Decodes the key of a row or segment.
   public static SeriesKey of(ByteSlice key) {
     return new SeriesKey(

@@ -6,6 +6,7 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Namespace;
@@ -38,12 +39,13 @@ import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.Violations;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.storage.transfer.BandConversion;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
-import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Objects;
@@ -157,7 +159,12 @@ public final class SchemaEditor {
 
   /// Allocates an empty space, optionally for rows that are stored by column.
   public Space newSpace(TableEngine engine, boolean columnar) {
-    return open(new Space(newId(), engine, columnar));
+    return newSpace(engine, columnar, false);
+  }
+
+  /// Likewise, optionally with bands.
+  public Space newSpace(TableEngine engine, boolean columnar, boolean banded) {
+    return open(new Space(newId(), engine, columnar, banded));
   }
 
   /// Starts to use an empty space.
@@ -190,6 +197,66 @@ public final class SchemaEditor {
       lock(table, LockMode.SHARE_UPDATE_EXCLUSIVE);
       stillWritten = transaction.rows(table, schema()).watcher == null ? table : null;
     }
+  }
+
+  /// Like [#admitWriters], for a statement that will only [#convert] a distributed table.
+  public void admitWritersOnAllShards(Table table) {
+    if (context.role() == ShardRole.COORDINATOR
+        && !table.space().banded()
+        && !transaction.hasFixedSnapshot()
+        && !transaction.state(table.space()).isExclusive(transaction)) {
+      stillWritten = lock(table, LockMode.SHARE_UPDATE_EXCLUSIVE, false);
+    }
+  }
+
+  /// Returns whether a table's writers still continue.
+  public boolean admitsWriters() {
+    return stillWritten != null;
+  }
+
+  /// Gives a table bands on all shards, and ends with its writers excluded.
+  ///
+  /// @param to differs only in its spaces, and may lack indexes
+  public void convert(Table from, Table to) {
+    RemoteRows remote = RemoteRows.of(context);
+    byte[] entry = EntryCodec.encode(schema().entry(from.id()).with(to));
+    Consumer<Boolean> step =
+        last -> {
+          repeat(RowOperation.CONVERT, from, out -> out.bytes(entry).flag(last));
+          convertHere(from, to, last);
+          remote.flush();
+        };
+    SpaceState source = transaction.state(from.space());
+    // A transaction that stays open would otherwise fail the statement only after the copy.
+    source.awaitEarlierWriters(transaction);
+    context.shards().writeAll();
+    transaction.forbidRestarts();
+    transaction
+        .session()
+        .activity()
+        .task(new Task("ALTER TABLE", from.id(), 0, "copying rows", -1));
+    step.accept(false);
+    transaction.session().patiently(() -> source.awaitEarlierWriters(transaction));
+    step.accept(false);
+    excludeWriters();
+    step.accept(true);
+    raiseAutoIncrement(to.space(), lastAutoIncrement(from.space()));
+  }
+
+  /// Takes a step of [#convert] on this shard.
+  public void convertHere(Table from, Table to, boolean last) {
+    copiedOnline = true;
+    BandConversion conversion = BandConversion.of(transaction, from, to);
+    runAs(
+        schema().entry(from.id()).grants().owner(),
+        () -> {
+          if (last) {
+            lock(from, LockMode.ACCESS_EXCLUSIVE);
+            conversion.finish(context);
+          } else {
+            conversion.approach(context);
+          }
+        });
   }
 
   /// Ends [#admitWriters].
@@ -399,11 +466,11 @@ public final class SchemaEditor {
     long id =
         rows.table.space().columnar()
             ? SeriesKey.of(oldKey).id()
-            : ByteBuffer.wrap(oldKey).getLong(oldKey.length - Long.BYTES) ^ Long.MIN_VALUE;
+            : Bands.rowId(rows.table.space(), oldKey);
     rows.writes.space.lastRowId.accumulateAndGet(id, Math::max);
     return rows.table.space().columnar()
         ? rows.key(row, oldKey)
-        : Keys.start(rows.table.space()).writeLong(id).toByteArray();
+        : Bands.rowKey(rows.table, id, row);
   }
 
   /// Has the other shards of a table do the same work on their rows.

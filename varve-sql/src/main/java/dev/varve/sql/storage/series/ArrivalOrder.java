@@ -47,14 +47,16 @@ final class ArrivalOrder {
   ArrivalOrder(SeriesView view) {
     sampleBytes = Math.max(1.0, (double) view.size() / SAMPLES);
     Sampler sampler = new Sampler(sampleBytes);
-    scanSegments(view, sampler);
-    scanLoose(view, sampler);
+    long partBytes = view.size() / RANGES;
+    for (SeriesView band : view.bands()) {
+      scanSegments(band, sampler, partBytes);
+      scanLoose(band, sampler);
+    }
     ids = sampler.sorted();
   }
 
-  private void scanSegments(SeriesView view, Sampler sampler) {
+  private void scanSegments(SeriesView view, Sampler sampler, long partBytes) {
     KeyRange rest = KeyRange.prefix(view.rowPrefix);
-    long partBytes = view.size() / RANGES;
     long bytes = 0;
     long leastId = Long.MAX_VALUE;
     try (Cursor segments = view.segments()) {

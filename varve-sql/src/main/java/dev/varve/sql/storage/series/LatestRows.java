@@ -1,5 +1,7 @@
 package dev.varve.sql.storage.series;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.RowCursor;
@@ -7,21 +9,23 @@ import dev.varve.sql.storage.SeriesChanges;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Values;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers the time of each group's newest row in a time series, so that `LATEST BY` reads only
@@ -59,6 +63,9 @@ public final class LatestRows {
 
   private final Set<Summary> watching = new HashSet<>();
 
+  /// A group's rows in one band.
+  private record InBand(int band, Object group) {}
+
   private LatestRows() {}
 
   /// Reports a commit's changes to the summaries. The caller holds the commit lock.
@@ -79,9 +86,9 @@ public final class LatestRows {
     return state == null ? null : state.summary(LatestRows.class);
   }
 
-  /// Returns the times at which some group has its newest row, or null if there are too many
-  /// groups. Times before `from` may be left out.
-  public static @Nullable NavigableSet<Long> times(
+  /// Returns the times at which some group has its newest row, each with the mask of those rows'
+  /// bands, or null if there are too many groups. Times before `from` may be left out.
+  public static @Nullable NavigableMap<Long, Integer> times(
       StatementContext context, Table table, int[] group, long from) {
     SqlTransaction transaction = context.transaction();
     transaction.noteRead(table.space(), Keys.all(table.space()));
@@ -128,7 +135,12 @@ public final class LatestRows {
         next.times = next.tooMany ? Map.of() : times;
         keep = !valid || next.tooMany || read > OUTDATED_ROWS;
       }
-      return times.size() > GROUPS_MAX ? null : new TreeSet<>(times.values()).tailSet(from, true);
+      NavigableMap<Long, Integer> bands = new TreeMap<>();
+      times.forEach(
+          (key, time) ->
+              bands.merge(
+                  time, key instanceof InBand in ? 1 << in.band : Bands.ALL, (a, b) -> a | b));
+      return times.size() > GROUPS_MAX ? null : bands.tailMap(from, true);
     } finally {
       if (next != null) {
         synchronized (transaction.store()) {
@@ -156,13 +168,18 @@ public final class LatestRows {
     columns[group.length] = table.timeColumn();
     ColumnVector[] batch = new ColumnVector[columns.length];
     Arrays.setAll(batch, i -> new ColumnVector(table.columns().get(columns[i]).type(), BATCH_ROWS));
-    byte[] prefix = SeriesKey.prefix(table.space(), SeriesKey.ROW);
-    long read = 0;
+    byte[] prefix = SeriesKey.prefix(table.space(), Bands.ANY, SeriesKey.ROW);
+    List<KeyRange> parts = new ArrayList<>();
     for (int i = 0; i < ranges.size(); i++) {
       KeyRange keys =
           KeyRange.closed(
               new SeriesKey(ranges.low(i), 0).bytes(prefix),
               new SeriesKey(ranges.high(i), Long.MAX_VALUE - 1).bytes(prefix));
+      parts.addAll(context.inBands(table, table.space(), keys, Bands.ALL));
+    }
+    long read = 0;
+    for (KeyRange keys : parts) {
+      int band = Bands.ofKey(table.space(), requireNonNull(keys.from()));
       try (RowCursor rows =
           context.cursor(table, context.entries(table.space(), keys, false), columns)) {
         for (int count;
@@ -170,7 +187,8 @@ public final class LatestRows {
             read += count) {
           // Backward, so that most rows change nothing.
           for (int row = count - 1; row >= 0; row--) {
-            Object key = key(batch, row);
+            Object key =
+                table.space().banded() ? new InBand(band, key(batch, row)) : key(batch, row);
             Long known = times.get(key);
             if (known == null || known < batch[group.length].longs[row]) {
               times.put(key, batch[group.length].longs[row]);

@@ -15,11 +15,13 @@ import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
+import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneLags;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
@@ -38,6 +40,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Deletes rows of time series: by their time for `TTL`, and in order of arrival for `max_size`. It
@@ -334,10 +337,16 @@ final class Retention {
   /// Returns the microseconds of the newest or oldest row, or [Long#MAX_VALUE] if there is none.
   private long endTime(Table table, boolean newest) {
     ReadView view = store.view();
-    try (Entries rows = view.entries(table.space(), Keys.all(table.space()), newest)) {
-      return rows.next()
-          ? SeriesTimes.toMicros(SeriesKey.of(rows.key()).time(), table.timeType())
-          : Long.MAX_VALUE;
+    try {
+      LongStream.Builder ends = LongStream.builder();
+      for (KeyRange band : Bands.split(table.space(), Keys.all(table.space()))) {
+        try (Entries rows = view.entries(table.space(), band, newest)) {
+          if (rows.next()) {
+            ends.add(SeriesTimes.toMicros(SeriesKey.of(rows.key()).time(), table.timeType()));
+          }
+        }
+      }
+      return (newest ? ends.build().max() : ends.build().min()).orElse(Long.MAX_VALUE);
     } finally {
       view.release();
     }
@@ -369,8 +378,10 @@ final class Retention {
       return false;
     }
     SeriesView view = context.view().series(table.space());
-    byte[] expired = new SeriesKey(horizon, 0).bytes(view.rowPrefix);
-    long _ = chunk.delete(KeyRange.closed(view.rowPrefix, expired), Long.MAX_VALUE);
+    for (SeriesView band : view.bands()) {
+      byte[] expired = new SeriesKey(horizon, 0).bytes(band.rowPrefix);
+      long _ = chunk.delete(KeyRange.closed(band.rowPrefix, expired), Long.MAX_VALUE);
+    }
     // The stored size and segments lack what a staged commit has yet to add and delete.
     boolean staged = context.view().staged.containsKey(table.space());
     long maxBytes = staged ? 0 : limit(table, view, chunk.pins);
@@ -444,12 +455,13 @@ final class Retention {
 
     /// Returns whether the time is up. The chunk still finishes its segment, because a part of one
     /// would be written again.
-    private boolean isOverdue(SeriesKey row) {
+    private boolean isOverdue(byte[] key) {
+      SeriesKey row = SeriesKey.of(key);
       if (deleted == 1) {
         firstNanos = System.nanoTime();
       }
       if (last == null && System.nanoTime() - firstNanos > PACED_NANOS) {
-        SeriesView view = context.view().series(table.space());
+        SeriesView view = context.view().series(table.space()).bandOf(key);
         try (Cursor segments = view.segments()) {
           last =
               segments.seek(row.bytes(view.segmentPrefix))
@@ -481,7 +493,7 @@ final class Retention {
             full =
                 ++deleted == CHUNK_ROWS
                     || context.transaction().isLarge()
-                    || (paced && isOverdue(SeriesKey.of(key)));
+                    || (paced && isOverdue(key));
           } else {
             greatestLockedId = Math.max(greatestLockedId, id <= throughId ? id : 0);
             leastLeft = Math.min(leastLeft, id);
@@ -492,8 +504,13 @@ final class Retention {
     }
   }
 
-  /// Leaves a row that another transaction has locked for a later check.
+  /// Leaves a row that another transaction has locked, or is copying, for a later check.
   private static boolean delete(TableWriter writer, byte[] key) {
+    for (int mask : SpaceState.of(writer.rows.writes).copiedBands) {
+      if (Bands.has(mask, Bands.ofKey(writer.table.space(), key))) {
+        return false;
+      }
+    }
     try {
       writer.lock(key);
     } catch (SqlException e) {

@@ -12,6 +12,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.Tick;
+import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.CommitGate;
 import dev.varve.sql.storage.Interrupts;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's part on one data shard: a local transaction, and the counterparts of the
@@ -130,7 +132,12 @@ final class Branch {
       Cancellation own = new Cancellation(Long.MAX_VALUE);
       reply = next;
       cancellation = own;
-      work = host.runAfter(work, () -> serve(numbered, in, own, next));
+      Executor workers = host.link.workers();
+      work =
+          host.runAfter(
+              work,
+              () -> serve(numbered, in, own, next),
+              work.isDone() ? WaitingThread.or(workers) : workers);
     }
     return poll(number, false);
   }

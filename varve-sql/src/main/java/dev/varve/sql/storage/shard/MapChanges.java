@@ -47,6 +47,12 @@ final class MapChanges {
     return coordinator.store.begin(Isolation.READ_COMMITTED, false, session);
   }
 
+  /// Prepares the running transaction for another attempt at its locks.
+  void waitLonger(SqlException failure) {
+    failed(failure);
+    waitAtLeast(session, 2 * session.lockTimeoutMillis());
+  }
+
   static void waitAtLeast(Interrupts session, long millis) {
     session
         .settings()

@@ -7,29 +7,47 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.remote.LeaderBranches;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.storage.row.Bands;
+import dev.varve.sql.storage.transfer.Departure;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Brings the rows of some slots to one shard, from wherever they are.
 ///
 /// Each step is a transaction that takes the rows of a few slots out of one shard, puts them into
-/// the target, and changes the [SlotMap]. Steps are as small as their slots allow, since writers
-/// wait for them.
+/// the target, and changes the [SlotMap]. It covers at most one band. The writers of tables without
+/// bands wait while their rows move, so those keep a step as small as its slots allow.
 ///
 /// @threads one at a time, except for [#waitsFor]
 public final class RowMigration {
   private static final int FIRST_STEP_SLOTS = 16;
+
+  /// A step gives way to this many statements that need its tables, and then makes them wait.
+  private static final int YIELDS_MAX = 3;
+
+  /// A step waits for open transactions this many times as long as its copy has taken.
+  private static final int PATIENCE = 10;
+
+  /// Sets the speed of a copy for which no writer waits.
+  public interface Pacer {
+    /// Rests after some bytes, but only while `mayRest` holds. Returns false to abandon the step.
+    boolean copied(long bytes, BooleanSupplier mayRest);
+  }
 
   private final RowMover mover;
   private final ShardCoordinator coordinator;
   private final BitSet wanted;
   private final int to;
   private final MapChanges changes;
-  private int stepSlots = FIRST_STEP_SLOTS;
+  private int stepSlots;
+  private int yields;
+  private Pacer pacer = (_, _) -> true;
   private @Nullable SlotSizes sizes;
 
   /// The slots that [#sizes] covers, and that have not moved since.
@@ -44,6 +62,17 @@ public final class RowMigration {
     this.wanted = wanted;
     this.to = to;
     changes = new MapChanges(coordinator);
+    stepSlots = hasBands() ? Bands.SLOTS : FIRST_STEP_SLOTS;
+  }
+
+  private boolean hasBands() {
+    return !Departure.tables(coordinator.store.schema()).isEmpty();
+  }
+
+  /// Like [#step()]. The result leaves out the bytes that the pacer has got.
+  public long step(Pacer with) {
+    pacer = with;
+    return step();
   }
 
   /// Returns what has kept the last step from completing, or null.
@@ -66,7 +95,7 @@ public final class RowMigration {
 
   /// Moves the slots of empty tables, in one step for each source.
   void moveAtOnce() {
-    while (next(all -> move(all, false).bytes()) >= 0) {
+    while (next(all -> move(all, false, _ -> {})) >= 0) {
       // The next source follows.
     }
   }
@@ -101,6 +130,9 @@ public final class RowMigration {
     }
     SlotMove step = waiting.first(stepSlots);
     BitSet slots = step.slots();
+    if (hasBands()) {
+      slots.clear(Bands.end(slots.nextSetBit(0)), HashSlots.COUNT);
+    }
     boolean counts = coordinator.link.numbersCommits();
     try {
       SlotSizes known = counts ? count(waiting) : new SlotSizes();
@@ -108,13 +140,23 @@ public final class RowMigration {
         slots.and(counted);
       }
       double expected = known.trim(slots);
-      SlotMove.Amount moved = move(step, counts && !contended.intersects(slots));
+      long bytes =
+          move(
+              step,
+              counts,
+              moved ->
+                  resize(
+                      slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected));
       counted.andNot(slots);
-      resize(slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected);
-      return moved.bytes();
+      yields = 0;
+      return bytes;
     } catch (SqlException | VarveException e) {
       // A smaller step waits for fewer transactions, and may fit a shard that is nearly full.
-      stepSlots = Math.max(1, Math.min(stepSlots, slots.cardinality()) / 2);
+      // A part of a band moves slowly, so other failures are no reason to divide one.
+      if (!hasBands()
+          || !(e instanceof SqlException sql && sql.state() == SqlState.SERIALIZATION_FAILURE)) {
+        stepSlots = Math.max(1, Math.min(stepSlots, slots.cardinality()) / 2);
+      }
       if (MapChanges.isForLock(e)) {
         contended.or(slots);
       }
@@ -150,20 +192,77 @@ public final class RowMigration {
     }
   }
 
-  private SlotMove.Amount move(SlotMove move, boolean locksLate) {
+  /// Returns the bytes that it has moved.
+  ///
+  /// @param locksLate whether writers continue for as long as possible
+  /// @param singly gets the rows that have moved one by one
+  private long move(SlotMove move, boolean locksLate, Consumer<SlotMove.Amount> singly) {
     try (SqlTransaction transaction = changes.begin()) {
+      BandCopy copy =
+          new BandCopy(
+              transaction,
+              move,
+              coordinator.slots.slotsOf(move.from()),
+              bytes -> pause(transaction, bytes));
       SlotMove.Amount moved = SlotMove.Amount.NONE;
       if (locksLate) {
-        long began = System.nanoTime();
-        moved = transaction.run(0, move::moveColumnStore);
-        // The more work a failure would lose, the longer the step waits.
-        MapChanges.waitAtLeast(transaction.session(), (System.nanoTime() - began) / 1_000_000);
-        coordinator.link.reached("sql-copied");
+        moved = copyAndLock(transaction, move, copy);
+      } else {
+        LeaderBranches.of(transaction).lockSlots(move.slots(), true);
       }
-      LeaderBranches.of(transaction).lockSlots(move.slots(), true);
       moved = moved.plus(transaction.run(0, move::moveRest));
+      long copied = copy.finish();
+      assert move.slots().stream().allMatch(slot -> coordinator.slots.shardOf(slot) == move.from())
+          : "another step has moved the slots";
       changes.commit(transaction, map -> map.moving(move.slots(), to));
-      return moved;
+      singly.accept(moved);
+      return copied + moved.bytes();
+    }
+  }
+
+  private SlotMove.Amount copyAndLock(SqlTransaction transaction, SlotMove move, BandCopy copy) {
+    LeaderBranches branches = LeaderBranches.of(transaction);
+    long began = System.nanoTime();
+    copy.approach();
+    long patience = hasBands() ? PATIENCE * (System.nanoTime() - began) : 0;
+    while (true) {
+      SlotMove.Amount moved = SlotMove.Amount.NONE;
+      try {
+        if (!contended.intersects(move.slots())) {
+          long start = System.nanoTime();
+          moved = transaction.run(0, move::moveColumnStore);
+          // The more work a failure would lose, the longer the step waits.
+          MapChanges.waitAtLeast(transaction.session(), (System.nanoTime() - start) / 1_000_000);
+          coordinator.link.reached("sql-copied");
+        }
+        if (hasBands()) {
+          branches.awaitWriters(move.slots());
+        }
+        branches.lockSlots(move.slots(), true);
+        return moved;
+      } catch (SqlException e) {
+        if (e.state() != SqlState.LOCK_NOT_AVAILABLE
+            || moved.rows() > 0
+            || System.nanoTime() - began > patience) {
+          throw e;
+        }
+        changes.waitLonger(e);
+      }
+      branches.unlockSlots();
+      pause(transaction, 0);
+      copy.approach();
+    }
+  }
+
+  /// A statement that waits for the step's table locks also holds up the table's writers.
+  private void pause(SqlTransaction transaction, long bytes) {
+    BooleanSupplier isAwaited = () -> coordinator.store.lockWaits.isAwaited(transaction.session());
+    if (!pacer.copied(bytes, () -> !isAwaited.getAsBoolean())) {
+      throw new SqlException(SqlState.SERIALIZATION_FAILURE, "the migration has changed");
+    }
+    if (yields < YIELDS_MAX && isAwaited.getAsBoolean()) {
+      yields++;
+      throw new SqlException(SqlState.SERIALIZATION_FAILURE, "a statement needed the tables");
     }
   }
 

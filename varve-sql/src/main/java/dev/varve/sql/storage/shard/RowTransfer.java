@@ -37,6 +37,11 @@ final class RowTransfer {
 
   RowTransfer(StatementContext context) {
     this.context = context;
+    declareMove(context);
+  }
+
+  /// Marks a statement's transaction as one that only moves rows.
+  static void declareMove(StatementContext context) {
     context.transaction().purpose(SqlTransaction.Purpose.MOVE);
     context.transaction().session().yieldInDeadlocks();
   }

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -229,8 +230,12 @@ public final class ShardHost {
 
   /// Runs a task on a worker after an earlier one.
   CompletableFuture<?> runAfter(CompletableFuture<?> earlier, Runnable task) {
+    return runAfter(earlier, task, link.workers());
+  }
+
+  CompletableFuture<?> runAfter(CompletableFuture<?> earlier, Runnable task, Executor executor) {
     tasks.incrementAndGet();
-    return earlier.thenRunAsync(task, link.workers()).handle((_, _) -> tasks.decrementAndGet());
+    return earlier.thenRunAsync(task, executor).handle((_, _) -> tasks.decrementAndGet());
   }
 
   /// Asks the coordinator about the branches that have been silent, and ends those that it does not

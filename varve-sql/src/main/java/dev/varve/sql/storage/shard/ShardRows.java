@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Distribution;
+import dev.varve.sql.catalog.EntryCodec;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
@@ -19,8 +21,11 @@ import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.schema.SchemaEditor;
 import dev.varve.sql.storage.schema.ShardSchema;
+import dev.varve.sql.storage.transfer.Arrival;
+import dev.varve.sql.storage.transfer.Departure;
 import dev.varve.sql.storage.write.RowLocks;
 import dev.varve.sql.storage.write.TableWriter;
+import dev.varve.sql.storage.write.VectorInsert;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.txn.WriteSet;
 import java.util.BitSet;
@@ -60,6 +65,18 @@ public final class ShardRows {
       RowOperation operation = RowOperation.of(in.integer());
       int table = in.integer();
       switch (operation) {
+        case DEPART -> {
+          RowTransfer.declareMove(context);
+          Departure.of(context.transaction(), BitSet.valueOf(in.bytes()), in.integer())
+              .nextPage(context)
+              .write(out);
+        }
+        case ARRIVE -> {
+          RowTransfer.declareMove(context);
+          Arrival.apply(context, Departure.Page.read(in));
+        }
+        case SEAL_EARLY -> context.transaction().sealEarly();
+        case VERIFY -> ShardVerifier.answer(context, in, out);
         case SETTLE -> context.advance();
         case EXPECT_PARENTS -> context.expectSeveralChanges();
         case SET_ENTRIES ->
@@ -73,6 +90,7 @@ public final class ShardRows {
   private void run(RowOperation operation, Table table, MessageReader in, MessageWriter out) {
     switch (operation) {
       case INSERT -> TableWriter.of(context, table).insert(in.values());
+      case INSERT_STORED -> VectorInsert.addStored(context, table, in.list(in::bytes));
       case INSERT_OR_CONFLICT -> {
         RowConflict conflict =
             TableWriter.of(context, table)
@@ -201,6 +219,15 @@ public final class ShardRows {
     }
   }
 
+  private Table decodeTable(byte[] entry) {
+    return MessageReader.decoding(
+        () ->
+            (Table)
+                EntryCodec.decode(
+                        entry, oid -> UserTypes.find(oid, context.schema().catalog()::find))
+                    .definition());
+  }
+
   private RowRules rules(Table table) {
     return context.transaction().rows(table, context.schema()).rules;
   }
@@ -216,6 +243,7 @@ public final class ShardRows {
               rewrites.computeIfAbsent(table.space().id(), _ -> rules(table).rewriteAll()),
               in.flag() ? in.bytes() : null,
               in.values());
+      case CONVERT -> editor.convertHere(table, decodeTable(in.bytes()), in.flag());
       case REKEY -> editor.rekey(requireNonNull(replaced.get(in.integer())), table);
       case FILL_INDEX -> editor.fill(table, table.index(in.integer()));
       case VALIDATE_NOT_NULL -> editor.validateNotNull(table, in.integer());

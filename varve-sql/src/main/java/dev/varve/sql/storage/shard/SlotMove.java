@@ -14,7 +14,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// The statements that move the rows of some slots from one shard to another.
+/// The statements that move the rows of some slots from one shard to another, one by one. Tables
+/// with bands are left to a [BandCopy].
 record SlotMove(BitSet slots, int from, int to) {
   /// The rows that were moved, and the most rows of other slots that a statement has read.
   record Amount(long rows, long bytes, long skipped) {
@@ -34,7 +35,7 @@ record SlotMove(BitSet slots, int from, int to) {
 
   private static List<Table> tables(StatementContext context) {
     return context.schema().catalog().distributed().stream()
-        .filter(table -> !Distribution.isReference(table))
+        .filter(table -> !Distribution.isReference(table) && !table.space().banded())
         .toList();
   }
 

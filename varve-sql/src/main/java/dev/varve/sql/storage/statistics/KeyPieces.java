@@ -10,6 +10,7 @@ import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.VirtualColumns;
 import dev.varve.sql.storage.WorkerPool;
+import dev.varve.sql.storage.row.BandChoice;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public final class KeyPieces {
   /// Divides a whole table, or returns null if it is small or forks cannot read it.
   public static @Nullable KeyPieces of(StatementContext statement, Table table, int[] columns) {
     return applies(statement, table, columns)
-        ? new KeyPieces(table, columns, false).divide(statement, Keys.all(table.space()))
+        ? new KeyPieces(table, columns, false).divide(statement, List.of(Keys.all(table.space())))
         : null;
   }
 
@@ -65,9 +66,14 @@ public final class KeyPieces {
       Index index,
       IndexRange range,
       boolean reverse,
+      BandChoice bands,
       int[] columns) {
     KeyRange keys = applies(statement, table, columns) ? Keys.range(table, index, range) : null;
-    return keys == null ? null : new KeyPieces(table, columns, reverse).divide(statement, keys);
+    List<KeyRange> parts =
+        keys == null ? List.of() : statement.inBands(table, index.space(), keys, bands.mask());
+    return parts.isEmpty() || (parts.size() > 1 && bands.sorted())
+        ? null
+        : new KeyPieces(table, columns, reverse).divide(statement, parts);
   }
 
   private static boolean applies(StatementContext statement, Table table, int[] columns) {
@@ -76,15 +82,21 @@ public final class KeyPieces {
         && !VirtualColumns.among(table, columns);
   }
 
-  private @Nullable KeyPieces divide(StatementContext statement, KeyRange all) {
+  private @Nullable KeyPieces divide(StatementContext statement, List<KeyRange> parts) {
     if (table.space().columnar()) {
       long each = Math.min(PIECE_ROWS, statement.rowCount(table) / PIECES_MIN);
-      ranges.addAll(statement.view().series(table.space()).split(all, (int) each));
-      return ranges.size() > 1 ? this : null;
+      parts.forEach(
+          part -> ranges.addAll(statement.view().series(table.space()).split(part, (int) each)));
+      return ranges.size() > parts.size() ? this : null;
     }
-    long rows = statement.view().of(table.space()).estimate(all).count();
-    if (isLarge(statement, table, rows)) {
-      halve(statement, all, rows, Math.clamp(rows / PIECE_ROWS, PIECES_MIN, PIECES_MAX), 0);
+    long[] counts =
+        parts.stream()
+            .mapToLong(part -> statement.view().of(table.space()).estimate(part).count())
+            .toArray();
+    long rows = Arrays.stream(counts).sum();
+    double pieces = Math.clamp(rows / PIECE_ROWS, PIECES_MIN, PIECES_MAX);
+    for (int i = 0; i < counts.length && isLarge(statement, table, rows); i++) {
+      halve(statement, parts.get(i), counts[i], pieces / counts.length, 0);
     }
     return ranges.size() > 1 ? this : null;
   }

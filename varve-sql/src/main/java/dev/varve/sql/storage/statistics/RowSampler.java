@@ -170,26 +170,28 @@ final class RowSampler {
 
   /// Takes single rows from evenly spaced segments.
   private void sampleSegments(long rows, int wanted) {
-    SeriesView view = context.view().series(table.space());
+
     double share = Math.min(1, (double) SEGMENT_ROWS / (double) rows);
     double stride = Math.max(1, share * (double) rows / wanted);
     double due = 0.5;
     double position = 0;
-    try (Cursor segments = view.segments()) {
-      for (segments.seekToFirst(); segments.isValid(); segments.next()) {
-        context.checkCancelled();
-        due += share;
-        if (due >= 1) {
-          due--;
-          Segment segment = view.segment(segments);
-          for (; position < segment.rows; position += 2 * stride * random.nextDouble()) {
-            @Nullable Object[] row = new Object[columns.length];
-            for (int i = 0; i < row.length; i++) {
-              row[i] = segment.get(table.columns().get(columns[i]), (int) position);
+    for (SeriesView view : context.view().series(table.space()).bands()) {
+      try (Cursor segments = view.segments()) {
+        for (segments.seekToFirst(); segments.isValid(); segments.next()) {
+          context.checkCancelled();
+          due += share;
+          if (due >= 1) {
+            due--;
+            Segment segment = view.segment(segments);
+            for (; position < segment.rows; position += 2 * stride * random.nextDouble()) {
+              @Nullable Object[] row = new Object[columns.length];
+              for (int i = 0; i < row.length; i++) {
+                row[i] = segment.get(table.columns().get(columns[i]), (int) position);
+              }
+              visitor.visit(row, ++run);
             }
-            visitor.visit(row, ++run);
+            position -= segment.rows;
           }
-          position -= segment.rows;
         }
       }
     }

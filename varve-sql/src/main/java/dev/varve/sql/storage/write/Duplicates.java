@@ -10,6 +10,7 @@ import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.StreamedBytes;
@@ -32,14 +33,16 @@ final class Duplicates {
   private static final int REMEMBERED_MAX = 8192;
   private static final int ENTRY_BYTES = 128;
 
+  private record Moment(int band, long time) {}
+
   private final StatementContext context;
   private final TableRows rows;
-  private final byte[] prefix;
+
   private final int[] columns;
   private final List<Integer> key;
 
   /// The ids of rows, by time and by the hash of their key.
-  private final Map<Long, Map<Integer, List<Long>>> known = new HashMap<>();
+  private final Map<Moment, Map<Integer, List<Long>>> known = new HashMap<>();
 
   private int remembered;
   private int charged;
@@ -49,7 +52,7 @@ final class Duplicates {
   Duplicates(StatementContext context, TableRows rows, TimeSeries series) {
     this.context = context;
     this.rows = rows;
-    prefix = SeriesKey.prefix(rows.table.space(), SeriesKey.ROW);
+
     List<Column> all = rows.table.columns();
     columns =
         IntStream.range(0, all.size())
@@ -62,12 +65,14 @@ final class Duplicates {
   WriteSet.@Nullable Node find(@Nullable Object[] row) {
     long time = SeriesTimes.ticks(requireNonNull(row[rows.table.timeColumn()]));
     int hash = hash(i -> row[columns[i]]);
+    Moment moment = new Moment(Bands.ofRow(rows.table, row), time);
+    byte[] prefix = prefix(moment);
     var _ =
         rows.writes.space.lock(
             rows.writes,
             new SeriesKey(time, -1 - Integer.toUnsignedLong(hash)).bytes(prefix),
             WriteSet.WRITE);
-    for (long id : rowsAt(time).getOrDefault(hash, List.of())) {
+    for (long id : rowsAt(moment).getOrDefault(hash, List.of())) {
       WriteSet.Node node = rows.lock(context, rows.writes, new SeriesKey(time, id).bytes(prefix));
       byte[] stored = rows.writes.latest(node);
       if (stored != null
@@ -78,10 +83,18 @@ final class Duplicates {
     return null;
   }
 
+  private byte[] prefix(Moment moment) {
+    return SeriesKey.prefix(rows.table.space(), moment.band, SeriesKey.ROW);
+  }
+
   /// Notes a row for which [#find] has returned null.
   void added(byte[] rowKey, @Nullable Object[] row) {
     SeriesKey place = SeriesKey.of(rowKey);
-    remember(requireNonNull(known.get(place.time())), hash(i -> row[columns[i]]), place.id());
+    remember(
+        requireNonNull(
+            known.get(new Moment(Bands.ofKey(rows.table.space(), rowKey), place.time()))),
+        hash(i -> row[columns[i]]),
+        place.id());
   }
 
   private int hash(IntFunction<@Nullable Object> values) {
@@ -107,23 +120,23 @@ final class Duplicates {
     }
   }
 
-  private Map<Integer, List<Long>> rowsAt(long time) {
+  private Map<Integer, List<Long>> rowsAt(Moment moment) {
     SpaceState state = SpaceState.of(rows.writes);
     long lastCommit = state.lastCommit;
     int lastStatement = context.transaction().lastStatement();
     if (commit != lastCommit
         || statement != lastStatement
-        || (remembered > REMEMBERED_MAX && !known.containsKey(time))) {
+        || (remembered > REMEMBERED_MAX && !known.containsKey(moment))) {
       known.clear();
       remembered = 0;
       // A commit has its number before its rows can be read.
       commit = lastCommit <= context.transaction().store().commits() ? lastCommit : -1;
       statement = lastStatement;
     }
-    return known.computeIfAbsent(time, _ -> read(state, time));
+    return known.computeIfAbsent(moment, _ -> read(state, prefix(moment), moment.time));
   }
 
-  private Map<Integer, List<Long>> read(SpaceState state, long time) {
+  private Map<Integer, List<Long>> read(SpaceState state, byte[] prefix, long time) {
     KeyRange range =
         KeyRange.closed(SeriesKey.start(time).bytes(prefix), SeriesKey.end(time).bytes(prefix));
     Map<Integer, List<Long>> ids = new HashMap<>(2);

@@ -17,6 +17,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.Violations;
 import dev.varve.sql.storage.column.MergedEntries;
+import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
@@ -506,10 +507,13 @@ final class ForeignKeys {
         for (Removal parent : parents.values()) {
           context.countScan(child.table, index);
           KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
-          if (range != null) {
+          for (KeyRange part :
+              range == null
+                  ? List.<KeyRange>of()
+                  : context.inBands(child.table, index.space(), range, Bands.ALL)) {
             scanLatest(
                 child.writes(index),
-                range,
+                part,
                 e -> lock.accept(index.primary() ? e.key() : e.value().toArray(), parent));
           }
         }

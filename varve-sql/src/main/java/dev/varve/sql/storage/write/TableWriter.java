@@ -115,9 +115,9 @@ public final class TableWriter implements StatementWriter {
     return triggers != null;
   }
 
-  /// Returns whether neither another shard nor a replication slot needs the rows.
-  boolean isLocal() {
-    return remote == null && (recorder == null || !recorder.isActive());
+  /// Returns whether a replication slot needs the rows.
+  boolean isPublished() {
+    return recorder != null && recorder.isActive();
   }
 
   /// Throws if the table publishes updates or deletions, and its replica identity rules them out.

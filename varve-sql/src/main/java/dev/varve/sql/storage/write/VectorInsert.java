@@ -3,13 +3,20 @@ package dev.varve.sql.storage.write;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.storage.LiveState;
 import dev.varve.sql.storage.PieceWriter;
 import dev.varve.sql.storage.RowBatches;
+import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.ZoneLags;
+import dev.varve.sql.storage.remote.RemoteRows;
+import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.type.ByteStrings;
@@ -17,11 +24,16 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Dictionary;
+import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.time.SeriesTimes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Inserts whole vectors, and checks types and `NOT NULL` by column. The column store appends them
@@ -91,7 +103,12 @@ public final class VectorInsert {
       }
     }
     TableWriter writer = TableWriter.of(context, table);
-    return writer.isLocal()
+    boolean shippable =
+        Distribution.of(table) != null
+            && !table.space().columnar()
+            && context.transaction().store().storage.hasVersion4();
+    return (shippable || RemoteRows.of(context, table) == null)
+            && !writer.isPublished()
             && writer.triggers() == null
             && writer.rows.watcher == null
             && writer.rows.mayAppend()
@@ -129,6 +146,10 @@ public final class VectorInsert {
     if (ZoneLags.apply(table)) {
       context.transaction().session().zoneLags.note(table, context.zone());
     }
+    RemoteRows remote = RemoteRows.of(context, table);
+    if (remote != null && count > 0) {
+      return ship(remote, columns, count);
+    }
     boolean appended = true;
     if (table.space().columnar()) {
       appended = rows.append(columns, count, following);
@@ -158,6 +179,45 @@ public final class VectorInsert {
       }
     }
     rows.rules.follow(context, null, greatest);
+  }
+
+  /// Sends each shard its rows. Returns false if this one has some, whose errors must name their
+  /// row.
+  private boolean ship(RemoteRows remote, ColumnVector[] columns, int count) {
+    ColumnVector placing = columns[requireNonNull(table.distribution()).column()];
+    int[] shards =
+        remote.place(
+            IntStream.range(0, count)
+                .map(row -> HashSlots.of(requireNonNull(placing.get(row))))
+                .toArray());
+    if (Arrays.stream(shards).anyMatch(shard -> shard == ShardAccess.LOCAL)) {
+      return false;
+    }
+    position = count - 1;
+    for (int row = 0; row < count; ) {
+      ByteStrings stored = codec.encode(definitions, columns, row, count);
+      Map<Integer, List<byte[]>> parts = new HashMap<>();
+      for (int i = 0; i < stored.count(); i++) {
+        parts.computeIfAbsent(shards[row++], _ -> new ArrayList<>()).add(stored.get(i));
+      }
+      parts.forEach(
+          (shard, part) -> {
+            MessageWriter out = remote.add(shard, RowOperation.INSERT_STORED, table.id());
+            out.list(part, out::bytes);
+          });
+    }
+    raiseSequences(columns, count);
+    new LiveState(context).count(rows, RowCounts.Kind.INSERTED, count);
+    return true;
+  }
+
+  /// Inserts the rows that a coordinator has checked and encoded.
+  public static void addStored(StatementContext context, Table table, List<byte[]> stored) {
+    RowBatches batches = new RowBatches(context, TableWriter.of(context, table).rows, false);
+    try (RowCursor cursor =
+        context.cursor(table, new Entries.Listed(stored, row -> row), batches.indexed)) {
+      batches.copy(cursor);
+    }
   }
 
   private void addRows(ColumnVector[] columns, int count) {

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The steps of a move, and the writers that they meet.
+/// The steps that move the rows of tables without bands, and the writers that they meet.
 class RowMoveTest {
   private static final int ROBOTS = 6;
   private static final int ROWS = 2500;
@@ -57,7 +57,7 @@ class RowMoveTest {
         session,
         "CREATE TABLE readings (robot int, at timestamp NOT NULL, n int) "
             + layout
-            + " DISTRIBUTE BY (robot)");
+            + " DISTRIBUTE BY (robot) WITH (contiguous = false)");
     run(
         session,
         "INSERT INTO readings SELECT g %% %d, timestamp_secs(g), 0 FROM generate_series(1, %d) g"

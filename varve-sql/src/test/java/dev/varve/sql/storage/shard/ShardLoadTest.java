@@ -220,6 +220,7 @@ class ShardLoadTest {
             new Tuning(Map.of(Threshold.RUN_BYTES, 256 << 10), Set.of()))) {
       Session client = own.session();
       run(client, "CREATE TABLE notes (id int PRIMARY KEY, body text) DISTRIBUTE BY (id)");
+      run(client, "CREATE INDEX ON notes (hashtext(id::text))");
       run(client, "INSERT INTO notes SELECT generate_series(1, 1000)");
       own.batchBytesMax = 10_000;
       client.begin();

@@ -17,6 +17,7 @@ import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
 import dev.varve.sql.tuning.Tuning;
@@ -191,6 +192,10 @@ public final class TestShards implements AutoCloseable {
     TableVerifier.Report report = database(shard).verify();
     assertEquals(List.of(), report.problems());
     return report.rows();
+  }
+
+  SqlStore store(int shard) {
+    return shard == 0 ? coordinator().coordinator().store : leaders.get(shard).host.store;
   }
 
   /// Returns a shard's database.
@@ -542,6 +547,11 @@ public final class TestShards implements AutoCloseable {
     @Override
     public void commitDecided(WriteBatch batch) {
       commit(batch, true).join();
+    }
+
+    @Override
+    public boolean hasVersion4() {
+      return numbersCommits;
     }
 
     @Override
