@@ -51,9 +51,11 @@ for each in accounts:aid tellers:tid branches:bid history:aid; do
   sql leader -c "ALTER TABLE spread_branch.pgbench_${each%:*} DISTRIBUTE BY (bid)"
 done
 for schema in {plain,spread}{,_branch}; do within $schema -i -q -I g -s "$scale"; done
-script=tpcb-like clients=16
-tps spread $((warmup * 3 / 4)) > /dev/null
-tps plain $((warmup / 4)) > /dev/null
+clients=16
+for script in tpcb-like one-branch; do
+  tps spread $((warmup * 3 / 4)) > /dev/null
+  tps plain $((warmup / 4)) > /dev/null
+done
 
 echo '| Workload | Clients | Distributed, tps | Ordinary, tps | Ratio |'
 echo '|---|--:|--:|--:|--:|'

@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.net.Address;
@@ -11,6 +12,7 @@ import dev.varve.server.client.RemoteCluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Slots;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -75,12 +77,38 @@ final class ProcessCluster implements AutoCloseable {
     this.bug = bug;
     NodeMain.configureLogs();
     for (int node = 0; node < CAPACITY; node++) {
-      settings.add(Nodes.create(path(node), node == 0 ? null : path(0), false));
+      settings.add(node == 0 ? found() : Nodes.create(path(node), path(0), false));
     }
     for (int link = 0; bug != null && link < CAPACITY * CAPACITY; link++) {
       links.add(new LinkProxy(settings.get(link % CAPACITY).peerPort()));
     }
     members.forEach(this::start);
+  }
+
+  /// Creates the first node in a directory.
+  static final class Founder {
+    private Founder() {}
+
+    public static void main(String[] arguments) {
+      var _ = Nodes.create(Path.of(arguments[0]), null, false);
+    }
+  }
+
+  /// A cluster starts with the version of the code that founds it.
+  private NodeFile found() {
+    if (classPath.equals(OWN_CLASSES)) {
+      return Nodes.create(path(0), null, false);
+    }
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    List<String> command =
+        List.of(
+            java,
+            "-cp",
+            classPath + File.pathSeparator + OWN_CLASSES,
+            Founder.class.getName(),
+            path(0).toString());
+    assertEquals(0, spawn(command, log(0)).onExit().join().exitValue(), "see " + log(0));
+    return new NodeDirectory(path(0)).settings();
   }
 
   Path path(int node) {

@@ -1,5 +1,6 @@
 package dev.varve.cache;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,6 +28,8 @@ public final class MemoryBudget {
   /// Set by [#shed], until a quarter of the budget is free or cached again.
   private final AtomicBoolean scarce;
 
+  private final Map<Object, Long> demands;
+
   // This account's part of them.
   private final AtomicLong ownUsed = new AtomicLong();
   private final AtomicLong ownKept = new AtomicLong();
@@ -41,7 +44,8 @@ public final class MemoryBudget {
         new AtomicLong(),
         new Reclaimers(),
         new Reclaimers(),
-        new AtomicBoolean());
+        new AtomicBoolean(),
+        new ConcurrentHashMap<>());
   }
 
   private MemoryBudget(
@@ -50,7 +54,9 @@ public final class MemoryBudget {
       AtomicLong kept,
       Reclaimers reclaimers,
       Reclaimers keepers,
-      AtomicBoolean scarce) {
+      AtomicBoolean scarce,
+      Map<Object, Long> demands) {
+    this.demands = demands;
     this.bytesMax = bytesMax;
     this.used = used;
     this.kept = kept;
@@ -61,13 +67,14 @@ public final class MemoryBudget {
 
   /// Returns another account on the same budget, for one of the stores that share it.
   public MemoryBudget newAccount() {
-    return new MemoryBudget(bytesMax, used, kept, reclaimers, keepers, scarce);
+    return new MemoryBudget(bytesMax, used, kept, reclaimers, keepers, scarce, demands);
   }
 
   /// Returns everything that this account holds, now or later. A cursor or transaction that
   /// outlives its store therefore takes nothing from other stores.
   public void release() {
     released = true;
+    demands.remove(this);
     ownReclaimers.forEach(this::unregister);
     used.addAndGet(-ownUsed.getAndSet(0));
     kept.addAndGet(-ownKept.getAndSet(0));
@@ -110,6 +117,15 @@ public final class MemoryBudget {
     kept.addAndGet(bytes);
     ownKept.addAndGet(bytes);
     use(bytes);
+  }
+
+  /// Notes how much this account would like to cache, and returns the sum of all other accounts.
+  public long demand(long bytes) {
+    demands.put(this, bytes);
+    return demands.entrySet().stream()
+        .filter(each -> each.getKey() != this)
+        .mapToLong(Map.Entry::getValue)
+        .sum();
   }
 
   /// How many bytes are in use.

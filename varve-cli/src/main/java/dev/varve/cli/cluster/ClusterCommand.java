@@ -134,7 +134,7 @@ final class ClusterCommand {
       @Option(
               names = "--rate",
               paramLabel = "SIZE",
-              description = "The most to copy per second. Initially 16MiB.")
+              description = "The most to copy per second. Initially 64MiB.")
           @Nullable String rate,
       @Option(names = "--cancel", description = "Cancel all migrations. Moved slots stay.")
           boolean cancel) {

@@ -7,7 +7,8 @@ public record TimeLimits(Duration electionTimeout) {
   /// Stretches a limit that suits an election timeout of one second. It never shrinks, since disks
   /// and handshakes are no faster in a cluster that elects sooner.
   public Duration stretch(Duration limit) {
-    return limit.multipliedBy(Math.max(1000, electionTimeout.toMillis())).dividedBy(1000);
+    return Duration.ofNanos(
+        (long) (limit.toNanos() * Math.max(1, electionTimeout.toMillis() / 1000.0)));
   }
 
   /// Returns how long a request for data may go without progress.

@@ -161,10 +161,11 @@ public final class EngineMoves {
         moves.remove(tree.id());
         return;
       }
+      long _ = store.budget().demand(0);
       String reason =
           TreeLimits.isSmall(tree, budget())
               ? null
-              : TreeLimits.exceeded(tree, budget(), randomAccess.get());
+              : TreeLimits.exceeded(tree, store.budget(), randomAccess.get());
       if (reason == null) {
         state = null;
         scheduled.set(false);

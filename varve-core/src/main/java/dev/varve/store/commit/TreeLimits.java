@@ -2,6 +2,7 @@ package dev.varve.store.commit;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.EngineStats;
 import dev.varve.kv.BtreeStats;
 import dev.varve.kv.KeyRange;
@@ -35,7 +36,9 @@ final class TreeLimits {
   }
 
   /// Returns the limit that a tree exceeds with its open sorted runs, or null.
-  static @Nullable String exceeded(KeyspaceState tree, long budget, List<KeyRange> randomAccess) {
+  static @Nullable String exceeded(
+      KeyspaceState tree, MemoryBudget memory, List<KeyRange> randomAccess) {
+    long budget = memory.bytesMax();
     EngineStats stats = tree.engine().stats();
     BtreeStats figures = requireNonNull(stats.btree());
     if (stats.fileBytes() > FILE_BYTES) {
@@ -51,7 +54,9 @@ final class TreeLimits {
     double needed =
         entries / Math.max(1, stats.entries()) * leafBytes + tree.runs().bytesIn(randomAccess);
     // Other keyspaces and stores may leave it only a small part of the cache.
-    boolean crowded = figures.cache().evictions() > 4 * figures.tree().leaves();
-    return needed > budget * (crowded ? 0.125 : 0.75) ? "it has outgrown the cache" : null;
+    boolean crowded =
+        needed + memory.demand((long) needed) > budget * 0.75
+            || figures.cache().evictions() > 4 * figures.tree().leaves();
+    return needed > budget * 0.125 && crowded ? "it has outgrown the cache" : null;
   }
 }

@@ -3,6 +3,7 @@ package dev.varve.sql.catalog;
 import dev.varve.sql.catalog.TaggedRecord.Reader;
 import dev.varve.sql.catalog.TaggedRecord.Writer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,11 @@ public final class TableCodec {
   /// Encodes a table as a record of its own.
   public static byte[] encode(Table table) {
     return TaggedRecord.encode(out -> write(out, table));
+  }
+
+  /// Returns a hash of a table that is the same in every release that can read it.
+  public static int fingerprint(Table table) {
+    return Arrays.hashCode(TaggedRecord.encodeEssential(out -> write(out, table)));
   }
 
   /// Decodes a table's record, which a release may have written.

@@ -53,7 +53,15 @@ public final class TaggedRecord {
 
   /// @param ids replaces the ids in the record, unless it is null
   static byte[] encode(@Nullable IntUnaryOperator ids, Consumer<Writer> fields) {
-    Writer out = new Writer(ids);
+    return finish(new Writer(ids, Integer.MAX_VALUE), fields);
+  }
+
+  /// Encodes a record without its [#IGNORABLE] fields.
+  static byte[] encodeEssential(Consumer<Writer> fields) {
+    return finish(new Writer(null, IGNORABLE), fields);
+  }
+
+  private static byte[] finish(Writer out, Consumer<Writer> fields) {
     out.bytes.write(MARKER);
     out.bytes.write(VERSION);
     fields.accept(out);
@@ -108,7 +116,11 @@ public final class TaggedRecord {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final @Nullable IntUnaryOperator ids;
 
-    private Writer(@Nullable IntUnaryOperator ids) {
+    /// Fields from this tag on are left out.
+    private final int endTag;
+
+    private Writer(@Nullable IntUnaryOperator ids, int endTag) {
+      this.endTag = endTag;
       this.ids = ids;
     }
 
@@ -136,7 +148,7 @@ public final class TaggedRecord {
 
     /// Writes bytes, unless they are null.
     public Writer bytes(int tag, byte @Nullable [] value) {
-      if (value != null) {
+      if (value != null && tag < endTag) {
         varint(tag);
         varint(value.length);
         bytes.writeBytes(value);
@@ -152,7 +164,7 @@ public final class TaggedRecord {
     /// Writes a list of `Integer` or `Long`.
     public Writer numbers(int tag, Collection<? extends Number> values) {
       for (Number value : values) {
-        Writer payload = new Writer(null);
+        Writer payload = new Writer(null, endTag);
         payload.varint((value.longValue() << 1) ^ (value.longValue() >> 63));
         bytes(tag, payload.bytes.toByteArray());
       }
@@ -185,7 +197,7 @@ public final class TaggedRecord {
       if (value == null) {
         return this;
       }
-      Writer nested = new Writer(ids);
+      Writer nested = new Writer(ids, endTag);
       fields.accept(nested, value);
       return bytes(tag, nested.bytes.toByteArray());
     }

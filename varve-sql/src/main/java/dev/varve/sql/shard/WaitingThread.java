@@ -10,20 +10,33 @@ import org.jspecify.annotations.Nullable;
 public final class WaitingThread {
   private static final ScopedValue<WaitingThread> CURRENT = ScopedValue.newInstance();
 
-  private @Nullable Runnable task;
+  /// What a shard has left to the sender, who must run it.
+  public record Work(Runnable task, ShardLink shard) {}
+
+  private @Nullable Work work;
 
   private WaitingThread() {}
 
-  /// Sends one request. Returns the work that a shard has left to the caller, who must run it.
-  public static @Nullable Runnable sending(Runnable send) {
+  /// Sends one request, and returns its work if that is left to the caller.
+  public static @Nullable Work sending(Runnable send) {
     WaitingThread thread = new WaitingThread();
-    ScopedValue.where(CURRENT, thread).run(send);
-    return thread.task;
+    try {
+      ScopedValue.where(CURRENT, thread).run(send);
+    } catch (RuntimeException | Error e) {
+      if (thread.work != null) {
+        thread.work.shard.workers().execute(thread.work.task);
+      }
+      throw e;
+    }
+    return thread.work;
   }
 
-  /// Returns the executor for the work of a request that is being received, and can start at once.
-  public static Executor or(Executor workers) {
+  /// Returns the executor for the work of a request that a shard is receiving, and can start at
+  /// once.
+  public static Executor orWorkersOf(ShardLink shard) {
     WaitingThread thread = CURRENT.isBound() ? CURRENT.get() : null;
-    return thread == null || thread.task != null ? workers : work -> thread.task = work;
+    return thread == null || thread.work != null
+        ? shard.workers()
+        : task -> thread.work = new Work(task, shard);
   }
 }

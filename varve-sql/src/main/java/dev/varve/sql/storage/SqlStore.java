@@ -107,6 +107,7 @@ public final class SqlStore {
   private final SqlMemory memory;
 
   private final Map<TableEngine, Keyspace> keyspaces = new ConcurrentHashMap<>();
+  private final Map<String, Keyspace> namedKeyspaces = new ConcurrentHashMap<>();
   private final Map<Space, SpaceState> spaces = new ConcurrentHashMap<>();
   private final Map<String, IndexKind> indexKinds = new ConcurrentHashMap<>();
   final WorkerPool workers = new WorkerPool();
@@ -445,10 +446,16 @@ public final class SqlStore {
   }
 
   public Keyspace keyspace(String name) {
-    return storage
-        .store()
-        .findLayerKeyspace(Storage.LAYER, name)
-        .orElseGet(() -> storage.keyspace(name));
+    Keyspace known = namedKeyspaces.get(name);
+    if (known == null) {
+      known =
+          storage
+              .store()
+              .findLayerKeyspace(Storage.LAYER, name)
+              .orElseGet(() -> storage.keyspace(name));
+      namedKeyspaces.put(name, known);
+    }
+    return known;
   }
 
   /// Returns the space in which schema changes take their locks.

@@ -814,6 +814,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     forbidRestarts();
     sealedEarly = writeSets().stream().map(set -> set.space.space).collect(Collectors.toSet());
     sealedEarly.forEach(space -> store.staged.applyPending(space, interrupts));
+    if (sink != null) {
+      sink.preferRuns();
+    }
     seal();
     if (written().size() > UNSEALED_WRITES_MAX && store.staged.isAvailable()) {
       spill();

@@ -84,6 +84,7 @@ public final class BulkSink {
   private long flushedBytes;
   private boolean stopped;
   private boolean prepared;
+  private int runWeight = 1;
 
   BulkSink(Transaction owner, Host host, Tuning tuning) {
     this.owner = owner;
@@ -298,6 +299,11 @@ public final class BulkSink {
     return spaces.stream().filter(each -> !each.staged && each.entries.count() > 0).toList();
   }
 
+  /// Makes smaller inserts into runs too, because the commit would stage them otherwise.
+  public void preferRuns() {
+    runWeight = 16;
+  }
+
   /// Returns whether [#prepare] has work to do.
   public boolean needsRuns() {
     return uncommitted().stream().anyMatch(this::needsRuns);
@@ -306,7 +312,7 @@ public final class BulkSink {
   private boolean needsRuns(BulkWrites bulk) {
     return bulk.adopted == null
         && (bulk.entries.hasRuns()
-            || tuning.reaches(Threshold.RUN_BYTES, bulk.entries.packed.bytes()));
+            || tuning.reaches(Threshold.RUN_BYTES, runWeight * bulk.entries.packed.bytes()));
   }
 
   /// Writes the runs that the commit will adopt, and returns whether other entries must be staged.

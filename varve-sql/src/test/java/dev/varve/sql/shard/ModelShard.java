@@ -148,7 +148,11 @@ final class ModelShard extends ModelLeader
   List<Integer> run(int transaction, Tick snapshot, int key, boolean writes) {
     List<Integer> value = access(transaction, viewAt(snapshot), key, writes);
     if (!writes) {
-      confirmReads();
+      if (parts.get(transaction).writes.isEmpty() || order.mustFence()) {
+        confirmReads();
+      } else {
+        confirm();
+      }
     }
     return value;
   }

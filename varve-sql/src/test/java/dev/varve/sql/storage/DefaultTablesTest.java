@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.SharedResources;
 import dev.varve.Varve;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.FaultFileSystem;
@@ -271,6 +272,25 @@ final class DefaultTablesTest {
       run(session, "UPDATE t SET n = 2");
       assertTrue(tables.stats().btree().writtenBytes() - before < 200);
       assertEquals("2", run(session, "SELECT n FROM t WHERE v::text = " + value + "::text"));
+    }
+  }
+
+  @Test
+  void trees_that_share_a_budget_move_when_they_outgrow_it_together() {
+    SharedResources shared = SharedResources.of(ByteSize.ofMebibytes(16));
+    try (Database first =
+            Database.owning(Varve.builder(DIRECTORY).fileSystem(disk).resources(shared).open());
+        Database second =
+            Database.owning(
+                Varve.builder(Path.of("/other")).fileSystem(disk).resources(shared).open());
+        Session one = first.session();
+        Session other = second.session()) {
+      for (Session session : List.of(one, other)) {
+        run(session, TABLE.replace("PRIMARY KEY", ""));
+        grow(session, 0, 8000);
+      }
+      await(other, engineOf("t"), "lsm");
+      assertEquals("btree", run(one, engineOf("t")));
     }
   }
 }

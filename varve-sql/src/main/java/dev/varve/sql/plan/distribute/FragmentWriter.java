@@ -24,7 +24,6 @@ import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.shard.MessageWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -100,7 +99,7 @@ public final class FragmentWriter {
 
   /// Differs if the coordinator and a shard disagree about a table.
   static int fingerprint(Table table) {
-    return Arrays.hashCode(TableCodec.encode(table));
+    return TableCodec.fingerprint(table);
   }
 
   private void rel(Rel rel) {

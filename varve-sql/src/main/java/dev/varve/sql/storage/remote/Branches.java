@@ -3,9 +3,11 @@ package dev.varve.sql.storage.remote;
 import dev.varve.kv.Isolation;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.shard.MessageWriter;
+import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.shard.Tick;
+import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.Participant;
@@ -66,9 +68,10 @@ public abstract sealed class Branches implements Participant
   private byte[] checkedConstraints = ShardMessage.EMPTY;
   private volatile boolean abandoned;
 
-  // Guarded by this: whether the session's thread is doing work that can be cancelled, and why it
-  // has been.
-  private boolean helping;
+  // Guarded by this: the shard whose work the session's thread is doing, whether that can be
+  // cancelled, and why it has been.
+  private @Nullable ShardLink helped;
+  private boolean interruptible;
   private @Nullable RuntimeException interruption;
 
   Branches(Coordinator coordinator, SqlTransaction transaction, long id) {
@@ -192,16 +195,18 @@ public abstract sealed class Branches implements Participant
   }
 
   /// Does a shard's work on the session's thread.
-  void help(Runnable work, boolean cancellable) {
+  void help(WaitingThread.Work work, boolean cancellable) {
     Interrupts session = transaction.session();
     boolean working = session.setWorking(false);
     synchronized (this) {
-      helping = cancellable;
+      helped = work.shard();
+      interruptible = cancellable;
     }
-    WorkMeter.runUnchecked(() -> CommitAdditions.without(work));
+    WorkMeter.runUnchecked(() -> CommitAdditions.without(work.task()));
     RuntimeException reason;
     synchronized (this) {
-      helping = false;
+      helped = null;
+      interruptible = false;
       reason = interruption;
       interruption = null;
     }
@@ -214,8 +219,11 @@ public abstract sealed class Branches implements Participant
 
   /// Makes the checks of [#await] for a session that [helps][#help], and returns whether one
   /// failed.
-  synchronized boolean interruptsHelp() {
-    if (helping && interruption == null) {
+  ///
+  /// @param reason ends the work in any case, unless it is null
+  synchronized boolean interruptsHelp(@Nullable SqlException reason) {
+    if (interruptible && interruption == null) {
+      interruption = reason;
       LockWaits waits = transaction.store().lockWaits;
       try {
         transaction.session().check();
@@ -226,6 +234,25 @@ public abstract sealed class Branches implements Participant
       }
     }
     return interruption != null;
+  }
+
+  /// Watches work on the session's thread that is no longer polled. It may be waiting for an intent
+  /// that only the next coordinator can decide, which this node cannot become while its sessions
+  /// run. The shard then opens its database again, which ends all waits.
+  synchronized void watchHelp() {
+    ShardLink shard = helped;
+    if (shard != null) {
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
+          .execute(() -> endHelp(shard));
+    }
+  }
+
+  private synchronized void endHelp(ShardLink shard) {
+    if (helped != null && !coordinator.calls.isCurrent()) {
+      shard.resign();
+    } else {
+      watchHelp();
+    }
   }
 
   /// The victim of a deadlock keeps its locks until the shards have ended its waits. Otherwise the

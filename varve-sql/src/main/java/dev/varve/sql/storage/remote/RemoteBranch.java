@@ -130,11 +130,13 @@ final class RemoteBranch {
   /// then works on the caller's thread. The steps must not continue after their reply, as a vote
   /// does.
   CompletableFuture<byte[]> sendAndHelp(Delivery delivery, @Nullable StatementShards statement) {
-    if (!owner.coordinator.store.tuning.allows(Shortcut.LOCAL_BRANCHES)) {
+    // A deputy's work waits for permits, which its own node may have to issue next.
+    if (owner instanceof DeputyBranches
+        || !owner.coordinator.store.tuning.allows(Shortcut.LOCAL_BRANCHES)) {
       return send(delivery, statement);
     }
     List<CompletableFuture<byte[]>> reply = new ArrayList<>(1);
-    Runnable work = WaitingThread.sending(() -> reply.add(send(delivery, statement)));
+    WaitingThread.Work work = WaitingThread.sending(() -> reply.add(send(delivery, statement)));
     if (work != null) {
       owner.help(work, delivery == Delivery.PATIENT);
     }
@@ -237,6 +239,7 @@ final class RemoteBranch {
       // The shard may be waiting for the next coordinator, which this node cannot become while its
       // sessions run.
       if (!owner.coordinator.calls.isCurrent() && ++latePolls > LATE_POLLS_MAX) {
+
         giveUp();
         return;
       }
@@ -246,7 +249,7 @@ final class RemoteBranch {
         ids.add(in.number());
       }
       blockers = ids;
-      if (owner.interruptsHelp()) {
+      if (owner.interruptsHelp(latePolls > LATE_POLLS_MAX / 2 ? unavailable() : null)) {
         cancelledThrough = number;
       }
       transmit(owner.request(ShardMessage.POLL).number(sequence).flag(isCancelled()).toBytes());
@@ -279,6 +282,7 @@ final class RemoteBranch {
     }
 
     private void giveUp() {
+      owner.watchHelp();
       // A branch that has at most taken a snapshot can begin again.
       lost = !begins || (mayHaveRun && delivery != Delivery.ONCE);
       result.completeExceptionally(

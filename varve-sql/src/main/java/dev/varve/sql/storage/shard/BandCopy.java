@@ -31,7 +31,8 @@ final class BandCopy {
   private final int vacated;
   private final LongConsumer pause;
   private long rows;
-  private long unreportedBytes;
+  private long bytes;
+  private long reportedBytes;
 
   /// @param held all slots of the source
   /// @param pause runs between statements while writers continue, with the bytes since its last
@@ -46,23 +47,34 @@ final class BandCopy {
 
   /// Copies until few changes are left.
   void approach() {
-    for (int rounds = 0; rounds < BandConversion.ROUNDS_MAX; rounds++) {
-      long before = rows;
+    for (long before = Long.MAX_VALUE; ; ) {
+      long rowsBefore = rows;
+      long bytesBefore = bytes;
       while (transaction.run(0, this::relay)) {
         report();
       }
-      if (rows - before <= BandConversion.LAST_ROUND_ROWS) {
+      if (rows - rowsBefore <= BandConversion.LAST_ROUND_ROWS
+          && bytes - bytesBefore <= RemoteRows.MESSAGE_BYTES) {
         return;
       }
       report();
       transaction.run(0, this::seal);
+      if (!BandConversion.gains(before, bytes - bytesBefore)) {
+        return;
+      }
+      before = bytes - bytesBefore;
     }
   }
 
   private void report() {
-    long bytes = unreportedBytes;
-    unreportedBytes = 0;
-    pause.accept(bytes);
+    long copied = bytes - reportedBytes;
+    reportedBytes = bytes;
+    pause.accept(copied);
+  }
+
+  /// Returns the size of all pages so far.
+  long bytes() {
+    return bytes;
   }
 
   /// Copies the last changes, once the slots are locked. Returns the bytes that no pause has
@@ -71,7 +83,7 @@ final class BandCopy {
     while (transaction.run(0, this::relay)) {
       // The round has further pages.
     }
-    return unreportedBytes;
+    return bytes - reportedBytes;
   }
 
   /// Returns whether the round continues. The source reads a page while the target writes the last.
@@ -101,7 +113,7 @@ final class BandCopy {
                 move.to(), request(context, RowOperation.ARRIVE).raw(encoded).toBytes(), false);
       }
       rows += page.count();
-      unreportedBytes += page.rows().length;
+      bytes += page.rows().length;
       more = page.more();
     }
     var _ = shards.await(stored);

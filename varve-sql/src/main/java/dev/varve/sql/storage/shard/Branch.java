@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction's part on one data shard: a local transaction, and the counterparts of the
@@ -132,12 +131,12 @@ final class Branch {
       Cancellation own = new Cancellation(Long.MAX_VALUE);
       reply = next;
       cancellation = own;
-      Executor workers = host.link.workers();
+
       work =
           host.runAfter(
               work,
               () -> serve(numbered, in, own, next),
-              work.isDone() ? WaitingThread.or(workers) : workers);
+              work.isDone() ? WaitingThread.orWorkersOf(host.link) : host.link.workers());
     }
     return poll(number, false);
   }
@@ -265,7 +264,15 @@ final class Branch {
       return true;
     }
     try {
-      host.commits.confirmReads();
+      // No new leader serves the snapshot to a transaction that loses changes with this one.
+      if (!transaction.isEnded()
+          && transaction.hasChanges()
+          && !transaction.hasFixedSnapshot()
+          && !host.commits.order.mustFence()) {
+        host.link.confirmReads();
+      } else {
+        host.commits.confirmReads();
+      }
     } catch (SqlException _) {
       return false;
     }

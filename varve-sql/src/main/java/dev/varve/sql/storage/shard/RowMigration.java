@@ -21,12 +21,18 @@ import org.jspecify.annotations.Nullable;
 /// Brings the rows of some slots to one shard, from wherever they are.
 ///
 /// Each step is a transaction that takes the rows of a few slots out of one shard, puts them into
-/// the target, and changes the [SlotMap]. It covers at most one band. The writers of tables without
-/// bands wait while their rows move, so those keep a step as small as its slots allow.
+/// the target, and changes the [SlotMap]. It covers whole bands where it can. The writers of tables
+/// without bands wait while their rows move, so those keep a step as small as its slots allow.
 ///
 /// @threads one at a time, except for [#waitsFor]
 public final class RowMigration {
   private static final int FIRST_STEP_SLOTS = 16;
+
+  /// A step takes as many bands as fit this size and time. Each step makes both shards compact the
+  /// files at the edges of its range.
+  private static final double COPY_BYTES = 256 << 20;
+
+  private static final double COPY_NANOS = 60e9;
 
   /// A step gives way to this many statements that need its tables, and then makes them wait.
   private static final int YIELDS_MAX = 3;
@@ -47,6 +53,7 @@ public final class RowMigration {
   private final MapChanges changes;
   private int stepSlots;
   private int yields;
+  private int stepBands = 1;
   private Pacer pacer = (_, _) -> true;
   private @Nullable SlotSizes sizes;
 
@@ -62,7 +69,7 @@ public final class RowMigration {
     this.wanted = wanted;
     this.to = to;
     changes = new MapChanges(coordinator);
-    stepSlots = hasBands() ? Bands.SLOTS : FIRST_STEP_SLOTS;
+    stepSlots = hasBands() ? HashSlots.COUNT : FIRST_STEP_SLOTS;
   }
 
   private boolean hasBands() {
@@ -131,7 +138,10 @@ public final class RowMigration {
     SlotMove step = waiting.first(stepSlots);
     BitSet slots = step.slots();
     if (hasBands()) {
-      slots.clear(Bands.end(slots.nextSetBit(0)), HashSlots.COUNT);
+      int bands = Math.clamp(stepSlots / Bands.SLOTS, 1, stepBands);
+      slots.clear(
+          Math.min(HashSlots.COUNT, Bands.end(slots.nextSetBit(0)) + (bands - 1) * Bands.SLOTS),
+          HashSlots.COUNT);
     }
     boolean counts = coordinator.link.numbersCommits();
     try {
@@ -151,6 +161,7 @@ public final class RowMigration {
       yields = 0;
       return bytes;
     } catch (SqlException | VarveException e) {
+      stepBands = 1;
       // A smaller step waits for fewer transactions, and may fit a shard that is nearly full.
       // A part of a band moves slowly, so other failures are no reason to divide one.
       if (!hasBands()
@@ -198,6 +209,7 @@ public final class RowMigration {
   /// @param singly gets the rows that have moved one by one
   private long move(SlotMove move, boolean locksLate, Consumer<SlotMove.Amount> singly) {
     try (SqlTransaction transaction = changes.begin()) {
+      long began = System.nanoTime();
       BandCopy copy =
           new BandCopy(
               transaction,
@@ -216,6 +228,9 @@ public final class RowMigration {
           : "another step has moved the slots";
       changes.commit(transaction, map -> map.moving(move.slots(), to));
       singly.accept(moved);
+      double fill = Math.max(copy.bytes() / COPY_BYTES, (System.nanoTime() - began) / COPY_NANOS);
+      stepBands =
+          Math.clamp((long) (move.slots().cardinality() / (fill * Bands.SLOTS)), 1, Bands.COUNT);
       return copied + moved.bytes();
     }
   }

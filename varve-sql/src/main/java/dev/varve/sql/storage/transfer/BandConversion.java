@@ -18,9 +18,6 @@ public final class BandConversion implements Participant {
   /// After a round of at most this many rows, the next is short enough for writers to wait.
   public static final int LAST_ROUND_ROWS = 256;
 
-  /// Writers that are faster than the copy must wait in the end.
-  public static final int ROUNDS_MAX = 10;
-
   private final Table from;
   private final Table to;
   private final RowFeed feed;
@@ -39,10 +36,21 @@ public final class BandConversion implements Participant {
         : transaction.join(Role.TRANSFERS, new BandConversion(transaction, from, to));
   }
 
+  /// Returns whether another round is worthwhile, given the sizes of the last two. Writers that are
+  /// about as fast as the copy must wait in the end.
+  public static boolean gains(long before, long last) {
+    return last < before - before / 4;
+  }
+
   /// Copies until few changes are left.
   public void approach(StatementContext context) {
-    for (int rounds = 0; rounds < ROUNDS_MAX && copyRound(context) > LAST_ROUND_ROWS; rounds++) {
+    long before = Long.MAX_VALUE;
+    for (long rows = copyRound(context); rows > LAST_ROUND_ROWS; rows = copyRound(context)) {
       context.transaction().sealEarly();
+      if (!gains(before, rows)) {
+        return;
+      }
+      before = rows;
     }
   }
 

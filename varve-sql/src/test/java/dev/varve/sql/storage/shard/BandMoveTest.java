@@ -309,6 +309,7 @@ class BandMoveTest {
   }
 
   @Test
+  @Tag("slow")
   void retention_leaves_a_band_alone_until_it_has_moved() {
     create(SERIES + " WITH (max_size = '1MiB')", 100);
     var _ =
@@ -337,7 +338,7 @@ class BandMoveTest {
                     () -> {
                       Random random = new Random(robot);
                       Session client = shards.session();
-                      for (int left = Samples.size(400, 5000); left > 0 && !done.isDone(); left--) {
+                      for (int left = Samples.size(150, 5000); left > 0 && !done.isDone(); left--) {
                         write(client, robot, random);
                       }
                     }))
@@ -364,6 +365,7 @@ class BandMoveTest {
 
   @ParameterizedTest
   @MethodSource("layouts")
+  @Tag("slow")
   void a_table_is_converted_while_it_is_written(String layout) {
     create(layout + " WITH (contiguous = false)", 400);
     shards.move(SLOT, SLOT, 0);

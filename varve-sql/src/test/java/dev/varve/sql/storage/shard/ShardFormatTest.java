@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.varve.Varve;
 import dev.varve.format.FormatPage;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.session.Session;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.CounterChange;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.SlotMap;
+import dev.varve.sql.storage.row.Keys;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +65,26 @@ class ShardFormatTest {
                 page.require(name, StoredIntent.decode(storage, intent.encode()).encode());
               });
       assertThrows(UsageException.class, () -> StoredIntent.decode(storage, new byte[] {3}));
+    }
+  }
+
+  @Test
+  void the_keys_of_a_contiguous_table() {
+    try (TestShards shards = new TestShards(1)) {
+      Session session = shards.session();
+      for (String sql :
+          List.of(
+              "CREATE TABLE t (k int, n boolean) DISTRIBUTE BY (k)",
+              "CREATE INDEX ON t (n)",
+              "INSERT INTO t VALUES (1, NULL)")) {
+        session.execute(sql).close();
+      }
+      page.require(
+          "bands",
+          shards.store(0).keyspace("btree").entries(KeyRange.all(), 2).stream()
+              .map(entry -> entry.key())
+              .reduce(Keys::concat)
+              .orElseThrow());
     }
   }
 }

@@ -17,6 +17,7 @@ import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
 import dev.varve.sql.shard.ShardLink;
+import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;
@@ -169,14 +170,25 @@ public final class TestShards implements AutoCloseable {
           () -> other.database.coordinator().answer(request), workers);
     }
     messages.incrementAndGet();
-    return other
-        .host
-        .answer(request)
+    return answer(other, request)
         .thenCompose(
             reply ->
                 other.ended || losesReply.test(to)
                     ? CompletableFuture.failedFuture(new IOException("no reply"))
                     : CompletableFuture.completedFuture(reply));
+  }
+
+  /// Shards with odd numbers are on other nodes, so their senders cannot do their work.
+  private CompletableFuture<byte[]> answer(Leader leader, byte[] request) {
+    if (leader.shard % 2 == 0) {
+      return leader.host.answer(request);
+    }
+    List<CompletableFuture<byte[]>> reply = new ArrayList<>();
+    WaitingThread.Work work = WaitingThread.sending(() -> reply.add(leader.host.answer(request)));
+    if (work != null) {
+      workers.execute(work.task());
+    }
+    return reply.getFirst();
   }
 
   private CompletableFuture<byte[]> refuse() {
