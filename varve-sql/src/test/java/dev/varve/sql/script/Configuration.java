@@ -158,6 +158,7 @@ enum Configuration {
                   Shortcut.PENDING_BATCHES,
                   Shortcut.SHARED_PERMITS,
                   Shortcut.TAKEN_SEGMENTS,
+                  Shortcut.LOCAL_BRANCHES,
                   Shortcut.SHARED_STATEMENT,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,

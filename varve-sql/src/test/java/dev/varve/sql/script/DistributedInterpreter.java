@@ -79,7 +79,12 @@ final class DistributedInterpreter extends VarveInterpreter {
         && isIdle()) {
       // The child of a distributed table must be distributed from the start.
       for (MatchResult column : COLUMN.matcher(step.call()).results().toList()) {
-        if (runOnBoth(step.with(step.call() + " DISTRIBUTE BY (" + column.group(1) + ")"))
+        if (runOnBoth(
+                step.with(
+                    step.call()
+                        + " DISTRIBUTE BY ("
+                        + column.group(1)
+                        + ") WITH (contiguous = true)"))
             .equals("ok")) {
           return "ok";
         }
@@ -185,7 +190,9 @@ final class DistributedInterpreter extends VarveInterpreter {
             + " WHERE attnum > 0 AND attrelid = to_regclass(?) ORDER BY attnum";
     try (SqlResult result = twin.lastSession().execute(columns, table)) {
       for (Object[] row = result.next(); row != null; row = result.next()) {
-        clauses.add("(" + row[0] + ")");
+        // The default differs between a cluster and one store. A column table needs the second.
+        clauses.add("(" + row[0] + ") WITH (contiguous = " + (tables % 3 != 1) + ")");
+        clauses.add("(" + row[0] + ") WITH (contiguous = false)");
       }
     }
     clauses.add(configuration == Configuration.REFERENCES ? 0 : clauses.size(), "REPLICATION");

@@ -8,15 +8,15 @@ SELECT varve_slot(1.5::float8) => @varve error 42804
 CREATE TABLE kinds (name text PRIMARY KEY) DISTRIBUTE BY REPLICATION => @varve ok
 CREATE TABLE robots (note text, id int PRIMARY KEY, kind text REFERENCES kinds) DISTRIBUTE BY (id) => @varve ok
 CREATE TABLE jobs (robot bigint REFERENCES robots ON DELETE CASCADE, n int, UNIQUE (n, robot)) DISTRIBUTE BY HASH (robot) => @varve ok
-# Not under COLUMNS, SEGMENTS: the options name the engine.
+# Not under COLUMNS, SEGMENTS, DISTRIBUTED: the options name the engine or the layout.
 SELECT relname, reloptions FROM pg_class WHERE relname IN ('kinds', 'robots') ORDER BY 1 => @varve kinds|{replicated=true}; robots|{distribute_by=id}
-# Not under COLUMNS, SEGMENTS: a column table has no slot index.
+# Not under COLUMNS, SEGMENTS, DISTRIBUTED: a column table or contiguous table has no slot index.
 SELECT indexdef FROM pg_indexes WHERE indexname = 'robots_slot_idx' => @varve CREATE INDEX robots_slot_idx ON public.robots USING btree (varve_slot(id))
 INSERT INTO jobs VALUES (NULL, 1) => @varve error 23502
 ALTER TABLE robots DROP COLUMN note => @varve ok
 ALTER TABLE robots RENAME id TO serial => @varve ok
 ALTER TABLE robots ALTER serial TYPE bigint => @varve ok
-# Not under COLUMNS, SEGMENTS: the options name the engine.
+# Not under COLUMNS, SEGMENTS, DISTRIBUTED: the options name the engine or the layout.
 SELECT reloptions FROM pg_class WHERE relname = 'robots' => @varve {distribute_by=serial}
 CREATE TABLE copied DISTRIBUTE BY (n) AS SELECT generate_series(1, 3) AS n => @varve ok 3
 
