@@ -134,8 +134,12 @@ public final class BackupRestore {
             && !log.info().made().isBefore(backup.info().made())) {
           return replay(new CommitRestore(before, log, log.sequence()), until);
         }
-      } catch (CorruptionException _) {
-        // The backup does not depend on earlier ones, and a check of the directory reports this.
+      } catch (CorruptionException e) { // The backup does not depend on earlier ones.
+        System.getLogger("dev.varve")
+            .log(
+                System.Logger.Level.WARNING,
+                "The restore ends at backup %d, because later commits cannot be read: %s"
+                    .formatted(backup.number(), e.getMessage()));
       }
     }
     return restore(backup);

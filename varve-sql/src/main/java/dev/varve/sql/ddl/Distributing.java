@@ -82,7 +82,7 @@ final class Distributing {
             draft.ddl,
             options,
             draft.distribution != null && draft.distribution >= 0 && !byColumn,
-            moves || options.containsKey(CONTIGUOUS)
+            (moves || options.containsKey(CONTIGUOUS))
                 ? draft.ddl.statement().role() == ShardRole.COORDINATOR
                 : draft.banded);
     if (draft.banded && !draft.space.banded()) {
