@@ -162,12 +162,16 @@ final class MigrationScenario {
         });
     // Locks delay migrations, so runs differ in which of the two prevails.
     repeat(10, run.pick(List.of(150, 1500)), this::transact);
-    repeat(50, run.pick(List.of(1500, 1500, 5000)), this::operate);
+    repeat(50, run.pick(List.of(1500, 1500, 5000)), () -> operate(this::command));
     nemesis.runFor(Duration.ofSeconds(5));
     operating = false;
     run.runFor(Duration.ofSeconds(1));
-    assertTrue(
-        run.runUntil(Duration.ofMinutes(2), this::isSettled), () -> "no convergence: " + layout());
+    settle();
+for (int tries = 0; layout().straysPaused() != null; tries++) {
+assertTrue(tries < 100, "the rows stay paused");
+operate(host -> host.controller.edit(draft -> draft.straysPaused = false));
+run.runFor(Duration.ofMillis(200)); }
+settle();
     for (SimulatedShard shard : shards.values()) {
       Databases stored = new Databases(shard.truth.data.copy(), KeyListener.NONE, 1 << 20);
       keys.stream()
@@ -215,14 +219,15 @@ final class MigrationScenario {
     }
   }
 
-  private boolean isSettled() {
+  private void settle() { assertTrue(run.runUntil(Duration.ofMinutes(2), this::isSettled), () -> "no convergence: " + layout()); }
+
+private boolean isSettled() {
     Set<Integer> removed = shards.get(0).truth.removed;
     int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
     return layout().migrations().isEmpty()
         && shards.keySet().stream()
             .allMatch(
-                id ->
-                    Layout.slotsOf(layout().slots(), id)
+                id -> layout().straysPaused() != null || Layout.slotsOf(layout().slots(), id)
                         .equals(shards.get(0).truth.rows.slotsOf(id)))
         && (layout().leaving().isEmpty() || layout().shards().isEmpty())
         && layout().shards().stream()
@@ -301,14 +306,14 @@ final class MigrationScenario {
     }
   }
 
-  private void operate() {
+  private void operate(Consumer<SimulatedHost> command) {
     for (Node node : nodes) {
       SimulatedHost host = hosts.get(node);
       if (host.leads()) {
         node.spawn(
             () -> {
               try {
-                command(host);
+                command.accept(host);
               } catch (UsageException | NotCommittedException | CommandException e) {
                 run.trace(() -> "the operator gets " + e);
               }
