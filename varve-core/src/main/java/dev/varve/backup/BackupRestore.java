@@ -138,7 +138,7 @@ public final class BackupRestore {
         System.getLogger("dev.varve")
             .log(
                 System.Logger.Level.WARNING,
-                "The restore ends at backup %d, because later commits cannot be read: %s"
+                "The restore ends at backup %d. An archive that may hold later commits is corrupt: %s"
                     .formatted(backup.number(), e.getMessage()));
       }
     }

@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -276,7 +277,18 @@ final class LogArchiveTest implements Clock {
       write(store, 6, 7);
       assertEquals(2, archive(store));
     }
-    assertEquals(7, turnAt(new RestorePoint.Newest()));
+    List<String> warnings = new ArrayList<>();
+    Logger log = Logger.getLogger("dev.varve");
+    log.setFilter(line -> !warnings.add(line.getMessage()));
+    try {
+      assertEquals(7, turnAt(new RestorePoint.Newest()));
+    } finally {
+      log.setFilter(null);
+    }
+    assertEquals(
+        suffix.equals(".archive"),
+        warnings.toString().contains("ends at backup 2"),
+        warnings::toString);
   }
 
   @Test

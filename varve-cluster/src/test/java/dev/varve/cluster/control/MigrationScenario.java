@@ -66,9 +66,13 @@ final class MigrationScenario {
 
   private final boolean startsWithTables;
 
+  /// The share of the commands that change the number of shards.
+  private final double resizes;
+
   private MigrationScenario(Simulation run) {
     this.run = run;
     rowConflicts = run.pick(List.of(0.0, 0.2, 0.7));
+    resizes = run.pick(List.of(0.05, 0.05, 0.5));
     hasTables = startsWithTables = run.chance(0.5);
     run.after(run.millis(1000, 6000), () -> hasTables = true);
     nodes =
@@ -167,11 +171,12 @@ final class MigrationScenario {
     operating = false;
     run.runFor(Duration.ofSeconds(1));
     settle();
-for (int tries = 0; layout().straysPaused() != null; tries++) {
-assertTrue(tries < 100, "the rows stay paused");
-operate(host -> host.controller.edit(draft -> draft.straysPaused = false));
-run.runFor(Duration.ofMillis(200)); }
-settle();
+    for (int tries = 0; layout().straysPaused() != null; tries++) {
+      assertTrue(tries < 100, "the rows stay paused");
+      operate(host -> host.controller.edit(draft -> draft.straysPaused = false));
+      run.runFor(Duration.ofMillis(200));
+    }
+    settle();
     for (SimulatedShard shard : shards.values()) {
       Databases stored = new Databases(shard.truth.data.copy(), KeyListener.NONE, 1 << 20);
       keys.stream()
@@ -219,22 +224,28 @@ settle();
     }
   }
 
-  private void settle() { assertTrue(run.runUntil(Duration.ofMinutes(2), this::isSettled), () -> "no convergence: " + layout()); }
+  private void settle() {
+    assertTrue(
+        run.runUntil(Duration.ofMinutes(2), this::isSettled), () -> "no convergence: " + layout());
+  }
 
-private boolean isSettled() {
+  private boolean isSettled() {
     Set<Integer> removed = shards.get(0).truth.removed;
     int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
     return layout().migrations().isEmpty()
         && shards.keySet().stream()
             .allMatch(
-                id -> layout().straysPaused() != null || Layout.slotsOf(layout().slots(), id)
-                        .equals(shards.get(0).truth.rows.slotsOf(id)))
+                id ->
+                    layout().straysPaused() != null
+                        || Layout.slotsOf(layout().slots(), id)
+                            .equals(shards.get(0).truth.rows.slotsOf(id)))
         && (layout().leaving().isEmpty() || layout().shards().isEmpty())
         && layout().shards().stream()
             .allMatch(
                 shard ->
                     shard.founder() == 0
-                        && !(shard.draining() && layout().slotsOf(shard.id()) == 0)
+                        && (layout().straysPaused() != null
+                            || !(shard.draining() && layout().slotsOf(shard.id()) == 0))
                         && shard.seats().size() >= replicas
                         && shard.seats().stream()
                             .noneMatch(seat -> seat.leaving() || removed.contains(seat.node())));
@@ -296,7 +307,7 @@ private boolean isSettled() {
     if (run.chance(0.1)) {
       nemesis.strike();
     } else if (operating && run.chance(0.1)) {
-      operate();
+      operate(this::command);
     } else if (operating && run.chance(0.2)) {
       IntStream.range(0, keys.size())
           .forEach(
@@ -325,7 +336,7 @@ private boolean isSettled() {
   private void command(SimulatedHost host) {
     Controller controller = host.controller;
     RandomGenerator random = run.random();
-    if (run.chance(0.05)) {
+    if (run.chance(resizes)) {
       var _ = controller.rebalance(random.nextInt(1, 5), random.nextInt(4), false);
     } else if (host.layout().shards().isEmpty()) {
       controller.edit(

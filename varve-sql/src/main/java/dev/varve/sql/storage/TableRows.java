@@ -154,9 +154,8 @@ public final class TableRows {
     return appending == null ? writes.space.lastRowId.incrementAndGet() : appending.newId();
   }
 
-  /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves. Rows
-  /// that arrive from another shard could have the unused ids of a block, so a table with bands has
-  /// none.
+  /// A load draws ids in blocks, so that the rows of concurrent loads fill separate leaves. A table
+  /// with bands does not, because rows from another shard could have a block's unused ids.
   long nextRowIds(int count) {
     if (nextId + count - 1 > lastId) {
       long block =

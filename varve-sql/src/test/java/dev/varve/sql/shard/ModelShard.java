@@ -184,7 +184,11 @@ final class ModelShard extends ModelLeader
                   record.writes.addAll(keys);
                   if (cluster.simulation.chance(0.5)) {
                     // A slow statement lets a validation or a move pass its permit.
-                    node.sleep(cluster.simulation.millis(10, 300));
+                    int steps = cluster.simulation.random().nextInt(2, 60);
+                    boolean endsWhenRevoked = cluster.simulation.chance(0.7);
+                    while (steps-- > 0 && (!endsWhenRevoked || order.permits(permit))) {
+                      node.sleep(Duration.ofMillis(5));
+                    }
                   }
                   if (cluster.simulation.chance(0.2)) {
                     handOver(record, permit);

@@ -264,6 +264,7 @@ public final class RowMigration {
         changes.waitLonger(e);
       }
       branches.unlockSlots();
+      coordinator.store.lockWaits.released(transaction.session());
       pause(transaction, 0);
       copy.approach();
     }
