@@ -14,6 +14,7 @@ import dev.varve.kv.BlockCompression;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
@@ -83,6 +84,26 @@ final class BtreeRestTest {
       assertEquals(operations, fs.operationCount());
     }
     requireRound(fs, ROUNDS);
+  }
+
+  @Test
+  @Tag("slow")
+  void a_mostly_empty_file_shrinks_although_a_slow_writer_continues() {
+    FileSystem fs = StoreFixture.memory();
+    try (Store store = StoreFixture.openInline(fs, UNSYNCED, background)) {
+      Keyspace tree = store.keyspace("k", PLAIN);
+      int entries = 40 * ENTRIES;
+      overwrite(store, tree, 1, entries);
+      overwrite(store, tree, 2, 4 * ENTRIES);
+      tree.deleteRange(KeyRange.of(bytes(4 * ENTRIES, 4), bytes(entries, 4)));
+      store.flush();
+      for (int i = 0; i < 50; i++) {
+        tree.put(bytes(i, 4), bytes(2 + i, 900));
+        background.runDelayed();
+      }
+      assertTrue(tree.stats().fileBytes() < 45 << 20, tree.stats().fileBytes() + " bytes");
+    }
+    requireRound(fs, 2);
   }
 
   /// One batch asks for the next, which another thread may begin before the first has ended.

@@ -41,6 +41,8 @@ final class BtreeFlush {
   /** So many batches in a row may gain nothing: what one frees is cut off by a later one. */
   private static final int REST_ATTEMPTS = 3;
 
+  private static final long FREE_BYTES_KEPT = 16 << 20;
+
   /** A store that closes spends so long on it at most, and a batch. */
   private static final long LAST_REST_NANOS = 1_000_000_000;
 
@@ -431,7 +433,7 @@ final class BtreeFlush {
   /** One short batch, so that no flush waits long. The flush of what is written asks anew. */
   private void rest(int attempts) {
     restAsked.set(false);
-    if (closing || closed || writtenBytes.get() > 0) {
+    if (closing || closed || (writtenBytes.get() > 0 && !isMostlyFree())) {
       return;
     }
     if (heap.isPinned() || flushing.isHeldByCurrentThread() || !flushing.tryLock()) {
@@ -446,6 +448,13 @@ final class BtreeFlush {
       release();
     }
     restAfter(Duration.ZERO, left);
+  }
+
+  /// Returns whether far more space is free than flushes can need. A slow writer's rare flushes
+  /// would take hours to release it.
+  private boolean isMostlyFree() {
+    HeapStats stats = heap.stats();
+    return stats.fileBytes() > 3 * stats.liveBytes() + FREE_BYTES_KEPT;
   }
 
   private boolean isSparse() {
