@@ -544,6 +544,12 @@ public interface Store extends AutoCloseable {
   /// is for a caller who is about to take a lock of its own. The leaves may be evicted again.
   default void prefetch(WriteBatch batch) {}
 
+  /// Waits while a nearly full disk is being cleared for so many bytes of new data. Like
+  /// [#prefetch], this is for a caller who is about to take a lock. It reserves no space.
+  ///
+  /// @throws DiskFullException if they do not fit
+  default void awaitDiskSpace(long bytes) {}
+
   /// Returns the current statistics.
   StoreStats stats();
 

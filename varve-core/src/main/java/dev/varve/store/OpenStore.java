@@ -631,6 +631,13 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public void awaitDiskSpace(long bytes) {
+    core.pipeline().requireWritable();
+    core.pipeline().requireUsable();
+    core.disk().await(Math.clamp(bytes, 0, Long.MAX_VALUE / 4), false);
+  }
+
+  @Override
   public boolean isShortOfMemory() {
     return core.pipeline().isShortOfMemory();
   }

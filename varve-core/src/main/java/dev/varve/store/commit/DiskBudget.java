@@ -164,7 +164,7 @@ public final class DiskBudget {
   /// no lane.
   ///
   /// @throws DiskFullException if the commit adds data and still does not fit
-  void await(long bytes, boolean freesSpace) {
+  public void await(long bytes, boolean freesSpace) {
     if (hasCredit(bytes)) {
       return;
     }

@@ -604,6 +604,9 @@ public final class SqlStore {
       if (transaction.gate != null) {
         transaction.gate.written(batch);
       }
+      if (own == null && decision == null) {
+        awaitDiskSpace(transaction, batch);
+      }
       storage.store().prefetch(batch);
       CompletableFuture<Void> durable;
       boolean pipelined;
@@ -630,6 +633,17 @@ public final class SqlStore {
     } catch (RuntimeException | Error e) {
       reportFailure(transaction, e);
       throw e;
+    }
+  }
+
+  /// Under the commit lock, this wait would hold up deletes and a server's readers for seconds.
+  private void awaitDiskSpace(SqlTransaction transaction, WriteBatch batch) {
+    if (storage.isLocal()
+        && transaction.gate == null
+        && !transaction.usesReserve
+        && !batch.freesSpace()
+        && !Removals.mayUseReserve(transaction, List.of())) {
+      storage.store().awaitDiskSpace(batch.byteSize());
     }
   }
 

@@ -11,6 +11,7 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -25,7 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,6 +66,32 @@ final class CommitLockReadsTest {
           session,
           "INSERT INTO t SELECT 2 * g, repeat(md5(g::text), 8) FROM generate_series(1, 20000) g");
       database.store().flush();
+    }
+  }
+
+  /// A server's readers wait for a commit that holds the lock.
+  @Test
+  void a_commit_waits_for_disk_space_and_is_rejected_without_the_lock() {
+    StoreOptions small = StoreOptions.defaults().with("disk", "8MiB");
+    try (Database database =
+            Database.owning(Varve.builder(Path.of("/db")).fileSystem(disk).options(small).open());
+        Session session = database.session()) {
+      run(session, "CREATE EXTENSION pgcrypto");
+      run(session, "CREATE TABLE t (body bytea)");
+      String insert = "INSERT INTO t SELECT gen_random_bytes(1000) FROM generate_series(1, ?)";
+      assertThrows(
+          SqlException.class,
+          () -> {
+            while (true) {
+              session.execute(insert, 100).close();
+            }
+          });
+      SqlException full = assertThrows(SqlException.class, () -> session.execute(insert, 1200));
+      assertEquals(SqlState.DISK_FULL, full.state());
+      assertTrue(full.getCause() instanceof DiskFullException);
+      assertFalse(
+          Stream.of(full.getCause().getStackTrace())
+              .anyMatch(frame -> frame.getMethodName().equals("decide")));
     }
   }
 
