@@ -29,7 +29,17 @@ final class SessionOptions {
                   + " tcpKeepAlive tcpNoDelay targetServerType loadBalanceHosts"
                   + " assumeMinServerVersion binaryTransfer defaultRowFetchSize preferQueryMode"
                   + " prepareThreshold preparedStatementCacheQueries preparedStatementCacheSizeMiB"
-                  + " reWriteBatchedInserts loggerLevel")
+                  + " reWriteBatchedInserts reWriteBatchedInsertsSize loggerLevel loggerFile"
+                  + " sslfactoryarg sslhostnameverifier sslNegotiation sslpasswordcallback"
+                  + " sslResponseTimeout pemKeyAlgorithm authenticationPluginClassName requireAuth"
+                  + " scramMaxIterations gsslib gssResponseTimeout gssUseDefaultCreds useSpnego"
+                  + " jaasApplicationName jaasLogin kerberosServerName sspiServiceClass"
+                  + " protocolVersion groupStartupParameters hostRecheckSeconds localSocketAddress"
+                  + " socketFactory socketFactoryArg connectExecutor connectExecutorArg"
+                  + " receiveBufferSize sendBufferSize maxSendBufferSize binaryTransferEnable"
+                  + " binaryTransferDisable adaptiveFetch adaptiveFetchMinimum"
+                  + " adaptiveFetchMaximum databaseMetadataCacheFields cleanupSavepoints"
+                  + " databaseMetadataCacheFieldsMiB")
               .split(" ", -1));
 
   private final Map<String, String> values = new LinkedHashMap<>();

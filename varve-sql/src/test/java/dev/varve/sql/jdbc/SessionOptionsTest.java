@@ -136,6 +136,7 @@ final class SessionOptionsTest {
             DriverManager.getConnection(
                 url
                     + "?currentSchema=app%2Cpublic&readOnly=true&options=-c%20lock_timeout=3s"
+                    + "&sslNegotiation=direct&gsslib=auto&sendBufferSize=1&adaptiveFetch=true"
                     + "&ssl&sslmode=disable&reWriteBatchedInserts=true&stringtype=unspecified",
                 properties);
         Connection other = DriverManager.getConnection(url)) {
