@@ -522,10 +522,11 @@
       </properties>
     </profile>
     <profile>
-      <!-- The linter and the selection of tests, which the scripts in .ci run. -->
+      <!-- The linter, the selection of tests and the lifetime run, which the scripts in .ci run. -->
       <id>checks</id>
       <modules>
         <module>testing/varve-checks</module>
+        <module>testing/varve-lifetime</module>
       </modules>
     </profile>
     <profile>
