@@ -17,10 +17,21 @@ final class ManualOutputTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "tutorials/java.md", "data/loading.md", "reference/cli.md", "reference/types.md",
-            "search/search.md", "search/spatial.md",
-        "sql/queries.md", "sql/roles.md", "sql/routines.md", "sql/tables.md",
-            "time-series/roll-ups.md", "time-series/time-series.md"
+        "tutorials/java.md",
+        "data/loading.md",
+        "reference/cli.md",
+        "reference/types.md",
+        "search/search.md",
+        "search/spatial.md",
+        "sql/queries.md",
+        "sql/roles.md",
+        "sql/routines.md",
+        "sql/schemas.md",
+        "sql/tables.md",
+        "sql/transactions.md",
+        "data/motedb.md",
+        "time-series/roll-ups.md",
+        "time-series/time-series.md"
       })
   void examples_print_what_the_page_shows(String page) throws Exception {
     try (Transcript transcript = new Transcript(page, "store", directory)) {

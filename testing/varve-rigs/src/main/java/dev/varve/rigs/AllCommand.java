@@ -47,9 +47,7 @@ final class AllCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "the first one (${DEFAULT-VALUE})")
   private long seed = 1;
 
-  @Option(
-      names = "--write",
-      description = "the file that the evidence goes to: docs/internals/evidence.md")
+  @Option(names = "--write", description = "the file that the evidence goes to")
   private @Nullable Path evidence;
 
   @Override

@@ -129,8 +129,7 @@ final class Evidence {
   static String text(Map<String, Figures> figures) {
     StringBuilder text = new StringBuilder();
     text.append("# Evidence\n\n")
-        .append("Written by `varve-rigs all --write docs/internals/evidence.md`; see the")
-        .append(" [harnesses](harnesses.md).\nLast run: ")
+        .append("Run of `varve-rigs all`: ")
         .append(LocalDate.now(ZoneOffset.UTC))
         .append(", Java ")
         .append(Runtime.version().feature())

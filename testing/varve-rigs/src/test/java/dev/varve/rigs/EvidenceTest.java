@@ -15,6 +15,6 @@ final class EvidenceTest {
     String text = Evidence.text(Map.of());
     assertTrue(
         page.endsWith(text.substring(text.indexOf("## Guarantees of the core"))),
-        "write it again with: varve-rigs all --write docs/internals/evidence.md");
+        "copy the guarantees from the output of: varve-rigs all --write FILE");
   }
 }

@@ -265,4 +265,17 @@ class InProcessTest {
       assertEquals(List.of(5L, 4L), List.of(row.getObject(1), row.getObject(2)));
     }
   }
+
+  @Test
+  void runs_the_example_of_the_manual() throws SQLException {
+    int id;
+    try (Connection db = DriverManager.getConnection("jdbc:varve:pg:mem:shop");
+        Statement sql = db.createStatement()) {
+      sql.execute("CREATE TABLE parts (id serial PRIMARY KEY, name text)");
+      ResultSet added = sql.executeQuery("INSERT INTO parts (name) VALUES ('gear') RETURNING id");
+      added.next();
+      id = added.getInt("id"); // 1
+    }
+    assertEquals(1, id);
+  }
 }
