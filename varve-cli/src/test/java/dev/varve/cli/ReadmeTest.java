@@ -65,7 +65,9 @@ final class ReadmeTest {
       assertEquals(0, help.code(), line.group());
       Matcher options = Pattern.compile("--[a-z0-9-]+").matcher(line.group(2));
       while (options.find()) {
-        assertTrue(help.text().contains(options.group()), line.group());
+        assertTrue(
+            help.text().replaceAll("--\\[no-]([a-z-]+)", "--$1 --no-$1").contains(options.group()),
+            line.group());
       }
     }
     assertTrue(seen > 50, seen + " commands");

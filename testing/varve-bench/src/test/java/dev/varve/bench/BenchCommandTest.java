@@ -41,6 +41,7 @@ final class BenchCommandTest {
                   "testing/varve-bench/src/main",
                   "testing/varve-bench/src/test",
                   "testing/varve-bench-peers/src/test",
+                  "testing/varve-lifetime/src/test",
                   "varve-sql/src/test",
                   "varve-cluster/src/test")
               .map(tree -> ROOT.resolve(tree + "/java/" + name.replace('.', '/') + ".java"))
