@@ -8,6 +8,7 @@ import dev.varve.sql.storage.row.BatchDecoder;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ByteStrings;
@@ -88,6 +89,13 @@ public final class RowCursor implements AutoCloseable {
     }
   }
 
+  /// Lets later batches of a row table leave out the rows that a sieve rejects.
+  public void sift(RowSieve sieve) {
+    if (!table.space().columnar()) {
+      decoder().sift(sieve);
+    }
+  }
+
   /// Lets a scan of the column store skip the whole segments that a summary accepts.
   public void summarize(Predicate<WholeSegment> accepts) {
     if (rows instanceof ColumnScan.BySegment series) {
@@ -163,7 +171,9 @@ public final class RowCursor implements AutoCloseable {
     }
     int count = rows.readBatch(into, max);
     if (count < 0) {
-      count = decoder().read(rows, into, max);
+      while ((count = decoder().read(rows, into, max)) == 0 && !decoder().isAtEnd()) {
+        context.checkCancelled();
+      }
       if (!decoder().hasMetReferences()) {
         return count;
       }

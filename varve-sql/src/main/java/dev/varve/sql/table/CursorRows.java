@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.column.WholeSegment;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
@@ -18,6 +19,7 @@ class CursorRows implements RowSource.Rows {
   private @Nullable RowCursor cursor;
   private boolean @Nullable [] deferred;
   private @Nullable Predicate<WholeSegment> summary;
+  private @Nullable RowSieve sieve;
 
   CursorRows(@Nullable RowCursor first) {
     cursor = first;
@@ -38,6 +40,14 @@ class CursorRows implements RowSource.Rows {
   public void narrow(ZoneBound bound) {
     if (cursor != null) {
       cursor.narrow(bound);
+    }
+  }
+
+  @Override
+  public void sift(RowSieve with) {
+    sieve = with;
+    if (cursor != null) {
+      cursor.sift(with);
     }
   }
 
@@ -64,6 +74,9 @@ class CursorRows implements RowSource.Rows {
     cursor = next.get();
     if (cursor != null && deferred != null) {
       var _ = cursor.defer(deferred);
+    }
+    if (sieve != null) {
+      sift(sieve);
     }
     if (summary != null) {
       summarize(summary);

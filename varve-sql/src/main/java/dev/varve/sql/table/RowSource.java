@@ -3,6 +3,7 @@ package dev.varve.sql.table;
 import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.column.WholeSegment;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import java.util.function.Predicate;
@@ -46,6 +47,9 @@ public interface RowSource {
     /// Lets the source skip later rows that fail a bound, as a top-k sort finds them useless. It
     /// replaces the bound of an earlier call.
     default void narrow(ZoneBound bound) {}
+
+    /// Lets the source leave out later rows that a sieve rejects.
+    default void sift(RowSieve sieve) {}
 
     /// Asks, before the first read, to be offered whole segments. The source leaves out the rows of
     /// those that are accepted.

@@ -73,6 +73,8 @@ public enum Shortcut {
   TOP_ROWS,
   /// A scan decodes some columns, and a grouping computes averages, only for the rows that pass.
   DEFERRED_COLUMNS,
+  /// A scan of a row table tests a filter's comparisons on the stored rows.
+  ROW_SIEVE,
   /// `count`, `min`, `max` and a top-k sort read the headers of segments.
   SEGMENT_HEADERS,
   /// A scan skips the partitions that its conditions exclude.

@@ -29,6 +29,8 @@ public enum Threshold {
   COLUMN_DECODING_ROWS(17, 1),
   /// The rows of an index scan's previous run from which it decodes columns after its filter.
   DEFERRED_RANGE_ROWS(256, 0),
+  /// The rows after which a filter that rejects most of them gives its scan a sieve.
+  SIFTED_ROWS(64, 0),
   /// The rows after which a scan shares the strings of short texts.
   TEXT_CACHE_ROWS(256, 0),
   /// The rows of a table whose scan may replace an index that finds many of them.

@@ -6,6 +6,7 @@ import dev.varve.sql.storage.Identity;
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Spliterator;
 
 /// `text` and `varchar(n)`, with values of the class `String`. It also serves the type of a bare
 /// `NULL`, which clients see as text.
@@ -91,17 +92,13 @@ final class TextType extends DataType {
   @Override
   public long size(Object value) {
     String text = (String) value;
-    // Scanning is worthwhile only for long text, which has one byte per character if it is Latin-1.
+    // The test is worthwhile only for long text, which has one byte per character if it is Latin-1.
     return text.length() > 4096 && isLatin1(text) ? text.length() : 2L * text.length();
   }
 
+  /// The JDK knows the number of code points in advance only for such a string.
   private static boolean isLatin1(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) > 0xff) {
-        return false;
-      }
-    }
-    return true;
+    return text.codePoints().spliterator().hasCharacteristics(Spliterator.SIZED);
   }
 
   @Override

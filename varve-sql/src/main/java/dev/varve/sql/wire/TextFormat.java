@@ -11,13 +11,19 @@ import org.jspecify.annotations.Nullable;
 /// Converts values to PostgreSQL's text format.
 final class TextFormat {
   private static final int LARGE_BYTES = 32 << 10;
+
+  /// Measuring a string takes longer than encoding it, so only a huge one is measured first.
+  private static final int MEASURED_CHARACTERS = 256 << 10;
+
   private static final byte[] DIGITS = "0123456789abcdef".getBytes(UTF_8);
 
   private TextFormat() {}
 
   /// Makes space for a large value's text, or throws, before that text is built.
   static void reserve(MessageWriter out, @Nullable Object value) {
-    if (value instanceof StreamedBytes || Values.size(value) > LARGE_BYTES) {
+    if (value instanceof String text
+        ? text.length() > MEASURED_CHARACTERS
+        : value instanceof StreamedBytes || Values.size(value) > LARGE_BYTES) {
       var _ = out.reserve(Integer.BYTES + TextSize.of(value));
     }
   }

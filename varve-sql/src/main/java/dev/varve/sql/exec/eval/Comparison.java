@@ -2,10 +2,13 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ColumnVector;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The operators `= <> < <= > >=`.
@@ -27,6 +30,34 @@ final class Comparison extends Condition {
     Object a = left.value(batch, row);
     Object b = a == null ? null : right.value(batch, row);
     return (a == null || b == null) ? null : op.holds(Values.compare(a, b));
+  }
+
+  @Override
+  boolean addTests(List<RowSieve.Test> tests) {
+    if (!pure || left.column() < 0 || !right.invariant) {
+      return super.addTests(tests);
+    }
+    Object value;
+    try {
+      value = right.value();
+    } catch (SqlException _) {
+      return false; // It fails again if a row reaches this comparison.
+    }
+    byte[] text = op == Op.EQ && value instanceof String string ? Selections.utf8(string) : null;
+    Long number =
+        op != Op.NE && value != null && left.type.layout() == SqlType.Layout.LONG
+            ? Selections.unbox(value, left.type)
+            : null;
+    if (text != null) {
+      tests.add(RowSieve.Test.ofText(left.column(), text));
+    } else if (number != null) {
+      tests.add(
+          RowSieve.Test.ofRange(
+              left.column(),
+              op.holds(-1) ? Long.MIN_VALUE : number,
+              op.holds(1) ? Long.MAX_VALUE : number));
+    }
+    return value != null;
   }
 
   /// Selects in one pass the rows that satisfy this lower bound on a column and an upper bound on

@@ -7,6 +7,8 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.storage.row.RowSieve;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
@@ -15,7 +17,9 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -120,6 +124,24 @@ public abstract class Evaluator {
   /// Returns whether no row can make the expression fail or have an effect.
   public final boolean cannotFail() {
     return Scalars.cannotFail(requireNonNull(source));
+  }
+
+  /// Returns whether a condition that has rejected most of so many rows should get a [#sieve].
+  public final boolean repaysSieve(long rows) {
+    return tuning().reaches(Threshold.SIFTED_ROWS, rows);
+  }
+
+  /// Returns a sieve that rejects only rows for which this condition is not true, or null.
+  public final @Nullable RowSieve sieve() {
+    List<RowSieve.Test> tests = new ArrayList<>();
+    var _ = addTests(tests);
+    return tests.isEmpty() || !tuning().allows(Shortcut.ROW_SIEVE) ? null : new RowSieve(tests);
+  }
+
+  /// Adds tests of stored fields that this condition implies. Returns whether the conditions after
+  /// it may add theirs, which holds if skipping this one hides no error or effect.
+  boolean addTests(List<RowSieve.Test> tests) {
+    return pure && source != null && cannotFail();
   }
 
   /// Returns whether other threads may evaluate copies of the expression.

@@ -2,6 +2,8 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.storage.row.RowSieve;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// `AND` and `OR` in three-valued logic. Evaluation stops at the first operand that decides.
@@ -28,6 +30,19 @@ final class Junction extends Condition {
       }
     }
     return unknown ? null : !or;
+  }
+
+  @Override
+  boolean addTests(List<RowSieve.Test> tests) {
+    if (or) {
+      return super.addTests(tests);
+    }
+    for (Evaluator operand : operands) {
+      if (!operand.addTests(tests)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override

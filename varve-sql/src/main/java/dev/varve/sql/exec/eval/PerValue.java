@@ -2,12 +2,14 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -70,6 +72,11 @@ final class PerValue extends Evaluator {
   @Override
   public @Nullable Object value(Batch batch, int row) {
     return function.value(batch, row);
+  }
+
+  @Override
+  boolean addTests(List<RowSieve.Test> tests) {
+    return function.addTests(tests);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.eval.Evaluator;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import java.util.Arrays;
@@ -26,6 +27,9 @@ final class Filter extends Operator.Pipe {
   private final LateFailure failure = new LateFailure();
   private boolean started;
   private boolean inputDefers;
+  private boolean sifts;
+  private long tested;
+  private long passed;
   private boolean[] deferred = NONE;
   private @Nullable Batch current;
   private int[] selected = {};
@@ -48,6 +52,9 @@ final class Filter extends Operator.Pipe {
     super.open(expectedRows);
     failure.open(expectedRows);
     started = false;
+    sifts = false;
+    tested = 0;
+    passed = 0;
     deferred = NONE;
   }
 
@@ -89,11 +96,16 @@ final class Filter extends Operator.Pipe {
     }
     while (true) {
       failure.raise();
+      if (!sifts && 2 * passed <= tested && condition.repaysSieve(tested)) {
+        startSieve();
+      }
       Batch batch = input.next();
       if (batch == null) {
         return null;
       }
       int count = select(batch);
+      tested += batch.size;
+      passed += count;
       if (count > 0) {
         current = batch;
         buffers.reserve(count);
@@ -108,6 +120,14 @@ final class Filter extends Operator.Pipe {
         out.size = count;
         return out;
       }
+    }
+  }
+
+  private void startSieve() {
+    sifts = true;
+    RowSieve sieve = condition.sieve();
+    if (sieve != null) {
+      input.sift(sieve);
     }
   }
 

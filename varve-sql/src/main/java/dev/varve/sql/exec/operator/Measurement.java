@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.storage.row.RowSieve;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public final class Measurement {
   /// Counts the rows of all lanes, and the time of the statement's own thread.
   private final class Counter extends Operator.Transparent {
     private final @Nullable Lane lane;
+    private @Nullable RowSieve sieve;
 
     Counter(Operator input, @Nullable Lane lane) {
       super(input);
@@ -45,11 +47,19 @@ public final class Measurement {
     }
 
     @Override
+    void sift(RowSieve with) {
+      sieve = with;
+      super.sift(with);
+    }
+
+    /// The rows that the filter above has rejected within the scan count as the scan's.
+    @Override
     public @Nullable Batch next() {
       long start = System.nanoTime();
+      long rejected = RowSieve.rejectedBy(sieve);
       Batch batch = input.next();
       addTime(start);
-      rows.add(batch == null ? 0 : batch.size);
+      rows.add((batch == null ? 0 : batch.size) + RowSieve.rejectedBy(sieve) - rejected);
       return batch;
     }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.exec.operator;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.Source;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
@@ -47,6 +48,9 @@ public abstract class Operator implements Source {
 
   /// Lets the operator skip later rows that are outside a bound, until it is closed.
   void narrow(int column, RowBound bound) {}
+
+  /// Lets a scan leave out later rows that a sieve rejects, until it is closed.
+  void sift(RowSieve sieve) {}
 
   /// Returns, after [#open], a value that a column reaches in at least `count` rows, or null if
   /// none is known without reading them.
@@ -113,6 +117,11 @@ public abstract class Operator implements Source {
     @Override
     void narrow(int column, RowBound bound) {
       input.narrow(column, bound);
+    }
+
+    @Override
+    void sift(RowSieve sieve) {
+      input.sift(sieve);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.batch.KeyFilter;
 import dev.varve.sql.exec.eval.KeyTest;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.concurrent.atomic.LongAdder;
@@ -62,6 +63,11 @@ final class Prefilter extends Operator.Pipe {
   @Override
   void narrow(int bounded, RowBound bound) {
     input.narrow(bounded, bound);
+  }
+
+  @Override
+  void sift(RowSieve sieve) {
+    input.sift(sieve);
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.RowSource;
@@ -40,6 +41,7 @@ sealed class SourceScan extends Operator {
   private RowSource.@Nullable Request request;
   private RowSource.@Nullable Rows rows;
   private boolean @Nullable [] deferred;
+  private @Nullable RowSieve sieve;
   private boolean abandonedIndex;
   private int wanted;
   private boolean limited;
@@ -113,6 +115,7 @@ sealed class SourceScan extends Operator {
     rows = opened;
     wanted = firstBatch;
     deferred = null;
+    sieve = null;
     if (totals != null) {
       opened.summarize(totals::add);
     }
@@ -190,6 +193,14 @@ sealed class SourceScan extends Operator {
   }
 
   @Override
+  void sift(RowSieve with) {
+    if (rows != null) {
+      sieve = with;
+      rows.sift(with);
+    }
+  }
+
+  @Override
   @Nullable Object reached(int column, boolean greatest, int count) {
     StatementContext statement = environment.statement();
     if (!(source instanceof WholeTable(Table table, List<IndexRanges.Zone> zones))
@@ -226,9 +237,14 @@ sealed class SourceScan extends Operator {
   public @Nullable Batch next() {
     request = null;
     out.clear().reserve(wanted);
+    long rejected = RowSieve.rejectedBy(sieve);
     out.size = rows == null ? 0 : rows.read(out.columns, Batch.limit(environment.tuning, wanted));
-    wanted = out.size < wanted ? wanted : nextBatch(wanted, limited);
-    rowsRead += out.size;
+    long examined = out.size + RowSieve.rejectedBy(sieve) - rejected;
+    wanted = examined < wanted ? wanted : nextBatch(wanted, limited);
+    rowsRead += examined;
+    if (counts != null && examined > 0) {
+      counts.returned(examined);
+    }
     environment.functions().checkCancelled();
     if (out.size == 0) {
       return null;
@@ -239,9 +255,6 @@ sealed class SourceScan extends Operator {
       }
     }
     environment.scanned(out.size);
-    if (counts != null) {
-      counts.returned(out.size);
-    }
     return out;
   }
 

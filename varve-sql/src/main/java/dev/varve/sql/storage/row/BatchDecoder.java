@@ -51,6 +51,11 @@ public final class BatchDecoder {
   private int[] chosenEnds = {};
   private byte[][] keys = {};
 
+  private @Nullable RowSieve sieve;
+
+  /// The rows that the last [#read] has examined, including those that the sieve has rejected.
+  private int examined;
+
   public BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
@@ -68,17 +73,30 @@ public final class BatchDecoder {
     wantsValue = keys < columns.length;
   }
 
+  /// Makes later reads leave out the rows that a sieve rejects.
+  public void sift(RowSieve with) {
+    with.bind(table, columns);
+    sieve = with;
+  }
+
+  /// Returns whether the last read has found the end of the rows at once.
+  public boolean isAtEnd() {
+    return examined == 0;
+  }
+
+  /// Examines up to `max` rows, and returns the number that it has decoded.
   public int read(Entries rows, ColumnVector[] into, int max) {
     for (int i = 0; i < columns.length; i++) {
       into[i].clearNulls();
     }
     int total = 0;
     long size = 0;
+    examined = 0;
     if (late.length > 0) {
       grow(max);
     }
-    while (total < max && size < BATCH_BYTES && (total == 0 || late.length == 0)) {
-      int count = gather(rows, Math.min(max - total, ends.length), into, total);
+    while (examined < max && size < BATCH_BYTES && (total == 0 || late.length == 0)) {
+      int count = gather(rows, max, into, total);
       if (count == 0) {
         break;
       }
@@ -163,12 +181,14 @@ public final class BatchDecoder {
       starts = new int[CHUNK_ROWS];
       ends = new int[CHUNK_ROWS];
     }
+    examined = 0;
     int count = gather(rows, CHUNK_ROWS, into, 0);
     decode(count, into, 0);
     firsts[count] = count == 0 ? 0 : ends[count - 1];
     return new ByteStrings(bytes, firsts, count);
   }
 
+  /// Fills the buffer, until [#examined] reaches `max`.
   private int gather(Entries rows, int max, ColumnVector[] into, int first) {
     referred = 0;
     gathered = 0;
@@ -176,14 +196,18 @@ public final class BatchDecoder {
     if (wantsValue) {
       rows.nextWhile(
           row -> {
-            if (wantsKey) {
-              putKey(rows.key(), into, first + gathered);
+            if (sieve == null || sieve.passes(row)) {
+              if (wantsKey) {
+                putKey(rows.key(), into, first + gathered);
+              }
+              append(row);
             }
-            append(row);
-            return gathered < max && gatheredEnd + referred < CHUNK_BYTES;
+            return ++examined < max
+                && gathered < ends.length
+                && gatheredEnd + referred < CHUNK_BYTES;
           });
     } else {
-      for (; gathered < max && rows.next(); gathered++) {
+      for (; examined < max && gathered < ends.length && rows.next(); examined++, gathered++) {
         if (wantsKey) {
           putKey(rows.key(), into, first + gathered);
         }
