@@ -173,6 +173,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   boolean retentionDue;
 
+  /// The store's last sequence number when the transaction began to write.
+  private long writingSince;
+
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
     super(interrupts, store.lockWaits, store.tuning);
     this.store = store;
@@ -721,6 +724,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   @Override
   protected void startedWriting() {
     store.writers.incrementAndGet();
+    writingSince = store.storage.store().lastSequence();
   }
 
   @Override
@@ -922,6 +926,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     boolean stages = (sink != null && sink.prepare(this::drops)) || isStaged();
     // A batch cannot change the keys of the runs that it adopts.
     stages |= !sealedEarly.isEmpty() && adoptsRuns() && !written().isEmpty();
+    stages |= gate == null && store.staged.sparesOthers(this, divisibleBytes(), writingSince);
     if (intent() != CommitGate.Intent.KEYS) {
       watchReads();
     }

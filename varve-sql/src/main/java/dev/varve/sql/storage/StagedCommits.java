@@ -112,6 +112,23 @@ public final class StagedCommits {
     return isAvailable() && (crowded || store.tuning.reaches(Threshold.STAGED_BYTES, bytes));
   }
 
+  /// Returns whether a commit should stage its writes although they fit one batch. That writes them
+  /// twice, but other writers then wait only for one step at a time.
+  ///
+  /// @param since the sequence number after which a commit shows that the store has other writers
+  boolean sparesOthers(SqlTransaction transaction, long bytes, long since) {
+    return bytes >= store.tuning.get(Threshold.BUSY_STAGED_BYTES)
+        && store.storage.store().lastSequence() > since
+        && isAvailable()
+        && transaction.writeSets().stream().noneMatch(this::isInResidentTable)
+        && store.storage.store().diskSpace().availableBytes() > 4 * bytes
+        && store.tuning.reaches(Threshold.BUSY_STAGED_BYTES, bytes);
+  }
+
+  private boolean isInResidentTable(WriteSet set) {
+    return set.space.space.engine().isResident() && set.space != store.catalog();
+  }
+
   boolean isAvailable() {
     return store.gate.isOpen() && !store.isReadOnly();
   }
@@ -187,7 +204,7 @@ public final class StagedCommits {
     }
     long resident =
         sets.stream()
-            .filter(set -> set.space.space.engine().isResident())
+            .filter(this::isInResidentTable)
             .mapToLong(set -> set.stagedBytes() + 64L * set.changes())
             .sum();
     if (resident > 0) {

@@ -86,6 +86,9 @@ public enum Threshold {
   CONCURRENT_RUN_BYTES(1 << 20, 1),
   /// The size of a transaction's writes and locks at which they are staged, whatever the budget.
   STAGED_BYTES(768 << 20, 1),
+  /// The size of a transaction's writes and locks at which its commit stages them, if others have
+  /// committed meanwhile.
+  BUSY_STAGED_BYTES(16 << 20, 1),
   /// The size of the writes and locks in memory that are staged as a sorted file, outside the log.
   STAGED_FILE_BYTES(4 << 20, 1),
   /// The keys at which a step of a staged commit ends.

@@ -421,6 +421,11 @@ public abstract class Transaction {
     credit -= bytes;
   }
 
+  /// Returns the size of the writes and locks in memory, without the largest value.
+  protected final long divisibleBytes() {
+    return held - largest;
+  }
+
   /// Returns the memory taken from the budget.
   protected final long reserved() {
     return reserved;

@@ -242,3 +242,12 @@ VACUUM c => @varve ok
 SELECT sum(n) FROM (SELECT n, rank() OVER (PARTITION BY a ORDER BY n DESC) r FROM c) s WHERE r <= 2 => @varve 3585
 SELECT count(*), sum(n) FROM (SELECT count(*) n FROM c GROUP BY ROLLUP (a, b)) s => @varve 19|1800
 SELECT a, b, count(*) FROM c GROUP BY a, b ORDER BY a, b DESC LIMIT 2 => @varve a0|NULL|40; a0|b3|40
+
+## A commit after that of another session, and a selective filter
+CREATE TABLE busy (id int PRIMARY KEY, n int, s text) => ok
+INSERT INTO busy SELECT i, i % 50, 's' || i % 7 FROM generate_series(1, 200) i => ok 200
+BEGIN => ok
+UPDATE busy SET n = -n WHERE n = 49 => ok 4
+b: DELETE FROM busy WHERE id = 1 => ok 1
+COMMIT => ok
+b: SELECT id FROM busy WHERE n < 0 AND s = 's1' => 99
