@@ -220,6 +220,18 @@ final class PgMessagesTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"planar_points = on", "varve.strict = on", "planar_points = off"})
+  void a_binary_point_is_accepted_as_it_is_sent(String setting) throws IOException {
+    try (WireClient client = new WireClient(server)) {
+      client.query("SET " + setting);
+      client.parse("", "SELECT point(2, 8)").bind("", "", true);
+      String sent = client.execute("", 0).sync().split("[\\[\\]]", -1)[1];
+      client.parse("", "SELECT $1::point::text").bind("", "", true, sent);
+      assertEquals("1 2 [(2,8)] SELECT 1", client.execute("", 0).sync());
+    }
+  }
+
   @Test
   void binary_values_are_in_the_encoding_of_the_client() throws IOException {
     try (WireClient client = new WireClient(server)) {

@@ -25,7 +25,7 @@ public final class BinaryFormat {
       byte[] bytes, int offset, int length, PgType type, TypeContext context) {
     ByteBuffer in = ByteBuffer.wrap(bytes, offset, length);
     try {
-      if (type.length() < 0 || type.length() == length || isText(type.type())) {
+      if (type.length() < 0 || type.length() == length || hasOtherLengths(type.type())) {
         Object value = read(in, type, context);
         if (!in.hasRemaining()) {
           return value instanceof String text ? Strict.withoutZero(text) : value;
@@ -40,9 +40,11 @@ public final class BinaryFormat {
     }
   }
 
-  /// Names and enums have a fixed length in the catalog, but travel as text.
-  private static boolean isText(SqlType type) {
+  /// Names and enums have a fixed length in the catalog, but travel as text. A point may lack its
+  /// height.
+  private static boolean hasOtherLengths(SqlType type) {
     return type.definition() instanceof EnumType
+        || type.kind() == SqlType.Kind.POINT
         || type.definition().identity().name().equals("name");
   }
 
