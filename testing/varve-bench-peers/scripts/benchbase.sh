@@ -23,7 +23,7 @@ client() {
 
 echo '| Workload | First round: Varve, tps | PostgreSQL | Ratio | Warm: Varve, tps | PostgreSQL | Ratio |'
 echo '|---|--:|--:|--:|--:|--:|--:|'
-for each in ${CASES:-tpcc:2 smallbank:0.2 seats:0.1}; do
+for each in ${CASES:-tpcc:2 smallbank:0.2 seats:0.1 auctionmark:0.1}; do
   name=${each%:*} scale=${each#*:}
   rm -f ./*.tps
   for server in varve postgres; do
