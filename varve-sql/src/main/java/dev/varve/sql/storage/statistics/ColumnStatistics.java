@@ -144,7 +144,7 @@ public record ColumnStatistics(
   /// Estimates the share of rows that have a value.
   public double shareOf(Object value, long rows) {
     for (int i = 0; i < common.size(); i++) {
-      if (common.get(i) instanceof String text && value instanceof String
+      if ((common.get(i) instanceof String text && value instanceof String)
           ? text.equals(value)
           : Values.compare(common.get(i), value) == 0) {
         return frequencies.get(i);
