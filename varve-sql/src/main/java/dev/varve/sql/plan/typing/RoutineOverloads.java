@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Chooses among the users' routines of one name, by PostgreSQL's rules.
 ///
-/// @param types those of the arguments; a quoted literal has [PseudoType#LITERAL]
+/// @param types those of the arguments; a quoted literal has `PseudoType.LITERAL`
 /// @param names those of the last arguments
 /// @param packed whether the last argument is marked `VARIADIC`
 public record RoutineOverloads(List<SqlType> types, List<String> names, boolean packed) {

@@ -91,7 +91,7 @@ public final class LeaderBranches extends Branches {
     }
   }
 
-  /// See [SlotLocks#awaitWriters].
+  /// See `SlotLocks.awaitWriters`.
   public void awaitWriters(BitSet slots) {
     locksSlots = true;
     leader.slotLocks.awaitWriters(transaction.session(), slots);
