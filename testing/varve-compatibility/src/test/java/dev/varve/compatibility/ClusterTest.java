@@ -16,13 +16,12 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Starts each release's sharded cluster of three nodes and its standby site.
 @ParameterizedClass
@@ -38,9 +37,18 @@ final class ClusterTest {
     return Release.with(FILE);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"closed", "killed"})
-  void both_sites_are_whole_and_take_writes(String state) throws Exception {
+  @Test
+  void killed_sites_are_whole_and_take_writes() throws Exception {
+    checkSites("killed");
+  }
+
+  @Test
+  @Tag("slow")
+  void closed_sites_are_whole_and_take_writes() throws Exception {
+    checkSites("closed");
+  }
+
+  private void checkSites(String state) throws Exception {
     release.unpack(FILE, directory);
     Path root = directory.resolve(state);
     List<String> topology = Files.readAllLines(directory.resolve(Writer.TOPOLOGY));

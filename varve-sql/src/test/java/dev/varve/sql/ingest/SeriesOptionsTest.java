@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The options of a time series that ingestion relies on.
@@ -38,6 +39,7 @@ class SeriesOptionsTest {
   }
 
   @Test
+  @Tag("slow")
   void random_inserts_agree_with_an_upsert() {
     rows(
         "CREATE TABLE t (ts BIGINT, k TEXT, a INT, b INT) TIMESERIES(ts) WITH (deduplicate = 'k')");

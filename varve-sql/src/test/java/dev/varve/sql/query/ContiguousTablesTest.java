@@ -7,6 +7,7 @@ import dev.varve.testing.Samples;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ final class ContiguousTablesTest {
           numeric | ) TIMESERIES (at)
           text    | ) TIMESERIES (at) WITH (deduplicate = 'k')
           """)
+  @Tag("slow")
   void results_do_not_depend_on_bands(String type, String layout) {
     Random random = new Random(1);
     try (TestDatabase db = new TestDatabase()) {

@@ -169,6 +169,7 @@ class BandMoveTest {
 
   @ParameterizedTest
   @MethodSource("layouts")
+  @Tag("slow")
   void no_writer_waits_for_the_copy_of_a_band_or_of_a_slot(String layout) {
     create(layout, 300);
     run(session, "SET lock_timeout = 1");
