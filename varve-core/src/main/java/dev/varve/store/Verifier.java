@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import dev.varve.cache.CacheLoan;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
@@ -258,12 +259,15 @@ final class Verifier {
     Map<Integer, Long> held = new HashMap<>();
     // Bounds the copies' caches. It is separate, so that the copies cannot crowd out writers.
     MemoryBudget budget = new MemoryBudget(store.budget().bytesMax() / 4);
+    CacheLoan loan = CacheLoan.from(store.budget());
+    Runnable borrow = () -> loan.raiseTo(budget.used());
     try {
       for (Catalog.Entry entry : catalog.keyspaces()) {
         Engine copy =
             newCopy(entry.files(), entry.name(), KeyspaceOptions.parse(entry.options()), budget);
         copies.put(entry.id(), copy);
         copy.load(entry.engineState(), listener);
+        borrow.run();
         held.put(entry.id(), Math.max(entry.flushedThrough(), copy.flushedThrough()));
       }
       Copies all = new Copies(copies, held, catalog.catalogThrough(), budget);
@@ -275,6 +279,7 @@ final class Verifier {
             (kind, number, array, offset, length) -> {
               if (kind == RecordKind.COMMIT) {
                 replay(all, number, reader.reset(array, offset, offset + length));
+                borrow.run();
               }
             })) {
           // Replaying is all.
@@ -285,10 +290,11 @@ final class Verifier {
         if (copy == null) {
           problems.add("the files do not contain keyspace '" + keyspace.name() + "'");
         } else {
-          compare(keyspace, copy, sequence);
+          compare(keyspace, copy, sequence, borrow);
         }
       }
     } finally {
+      loan.close();
       copies.values().forEach(Engine::close);
     }
   }
@@ -356,7 +362,7 @@ final class Verifier {
     }
   }
 
-  private void compare(KeyspaceState keyspace, Engine copy, long sequence) {
+  private void compare(KeyspaceState keyspace, Engine copy, long sequence, Runnable borrow) {
     long count = 0;
     try (EngineCursor cursor = keyspace.engine().cursor(KeyRange.all(), sequence)) {
       for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
@@ -367,6 +373,7 @@ final class Verifier {
           return;
         }
         count++;
+        borrow.run();
         if (count % 4096 == 0) {
           report("compare " + keyspace.name(), "entries", count, copy.count());
         }
