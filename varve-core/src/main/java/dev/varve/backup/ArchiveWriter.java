@@ -4,6 +4,7 @@ import dev.varve.backup.BackupFileName.Data;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileImage;
 import dev.varve.format.FileKind;
+import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
@@ -18,9 +19,11 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Extends the archive of a backup: a copy of the log segments that were written after it.
@@ -140,6 +143,19 @@ public final class ArchiveWriter {
   /// @throws IOException if an I/O error occurs
   public long backupBytes() throws IOException {
     return directory.read(last.number()).bytes();
+  }
+
+  /// Returns the [file numbers][dev.varve.format.FilesNumber] of the backup's LSM trees.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public Set<Integer> backupLsmTrees() throws IOException {
+    Set<Integer> trees = new HashSet<>();
+    for (BackupFile file : directory.read(last.number()).files()) {
+      if (StoreFileName.parse(file.name()) instanceof StoreFileName.Manifest manifest) {
+        trees.add(manifest.keyspace());
+      }
+    }
+    return trees;
   }
 
   /// Returns whether a store's segments go on where the archive ends. Those of a store that was

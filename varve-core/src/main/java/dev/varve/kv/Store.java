@@ -515,8 +515,9 @@ public interface Store extends AutoCloseable {
   ///
   /// It takes a backup instead if the log does not lead on from the newest one: at the first call,
   /// after a bulk load or a restore, and when the log exceeded `history-held`. It also does so when
-  /// the archived log is larger than both its backup and 1 GiB. Errors are those of [#backup(Path,
-  /// BackupOptions, ProgressListener)].
+  /// the archived log is larger than both its backup and 1 GiB, or larger than the memory budget
+  /// after a keyspace has switched to `LSM`. Errors are those of [#backup(Path, BackupOptions,
+  /// ProgressListener)].
   default BackupReport archiveLog(Path directory, ProgressListener listener) {
     throw new UsageException(
         "this store cannot archive its log; on a server, set archive-interval");

@@ -29,6 +29,8 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.HistoryOptions;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
@@ -253,6 +255,40 @@ final class LogArchiveTest implements Clock {
     }
     requireStopsAround(23);
     assertEquals(250, turnAt(new RestorePoint.Newest()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_move_to_the_lsm_tree_starts_one_backup_once_the_archive_exceeds_the_memory(
+      boolean restarts) {
+    options = StoreOptions.defaults().withMemory(ByteSize.ofMebibytes(4));
+    KeyspaceOptions tree = KeyspaceOptions.of(EngineKind.BTREE);
+    Store store = open(fs, STORE);
+    try {
+      archive(store);
+      store.switchEngine(store.keyspace("k", tree), EngineKind.LSM);
+      if (restarts) {
+        store.close();
+        store = open(fs, STORE);
+      }
+      List<Long> numbers = new ArrayList<>();
+      for (byte round = 0; round < 5; round++) {
+        Keyspace keyspace = store.findKeyspace("k").orElseThrow();
+        for (byte key = 0; key < 25; key++) {
+          keyspace.put(new byte[] {round, key}, new byte[100_000]);
+        }
+        numbers.add(archive(store));
+      }
+      assertEquals(List.of(1L, 2L, 2L, 2L, 2L), numbers);
+    } finally {
+      store.close();
+    }
+    backups().restore(new RestorePoint.Newest(), restored(), NONE);
+    try (Store copy = open(fs, restored())) {
+      Keyspace keyspace = copy.findKeyspace("k").orElseThrow();
+      assertEquals(EngineKind.LSM, keyspace.options().engine());
+      assertEquals(125, keyspace.count());
+    }
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.EngineKind;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.ProgressListener;
@@ -17,6 +18,7 @@ import dev.varve.log.RecordKind;
 import dev.varve.log.RecordVisitor;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.FeedConsumers;
+import dev.varve.store.state.KeyspaceState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,9 +69,11 @@ public final class LogArchiving {
                   earlier.follow(writer::previous);
                 }
                 long bytes = writer.found().bytes();
-                return bytes > rolloverBytes && bytes > writer.backupBytes()
-                    ? null
-                    : extend(writer);
+                if (bytes > rolloverBytes && bytes > writer.backupBytes()) {
+                  return null;
+                }
+                BackupInfo extended = extend(writer);
+                return extended != null && hasOutgrownEngines(writer, extended) ? null : extended;
               });
     } catch (IOException e) {
       throw BackupLibrary.translated(to, e);
@@ -80,6 +84,24 @@ public final class LogArchiving {
     }
     store.consumers().acknowledge(consumer, StoreBackup.position(archive.sequenceNumber()));
     return new BackupReport(archive, archive.sequenceNumber(), progress.elapsed());
+  }
+
+  /// Returns whether a restore would replay more log than fits in memory into an engine that the
+  /// store has left for the LSM tree. The log does not record such a switch, so only a new backup
+  /// passes it on. The backup's manifest is read once for each memory budget of archived log.
+  private boolean hasOutgrownEngines(ArchiveWriter writer, BackupInfo extended) throws IOException {
+    long step = store.budget().bytesMax();
+    long before = writer.isNew() ? 0 : writer.found().bytes();
+    if (extended.sequenceNumber() == writer.found().sequenceNumber()
+        || extended.bytes() / step == before / step) {
+      return false;
+    }
+    List<Integer> switched =
+        store.keyspaceTable().all().stream()
+            .filter(each -> each.files() != each.id() && each.options().engine() == EngineKind.LSM)
+            .map(KeyspaceState::files)
+            .toList();
+    return !switched.isEmpty() && !writer.backupLsmTrees().containsAll(switched);
   }
 
   /// Archives as many commits as possible. Returns null unless that is all of them.
