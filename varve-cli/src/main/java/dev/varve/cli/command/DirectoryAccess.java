@@ -7,6 +7,7 @@ import dev.varve.cli.console.Meter;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
@@ -86,7 +87,16 @@ public final class DirectoryAccess implements StoreAccess {
 
   @Override
   public Lease existingOrNew() {
-    Store store = builder(directory(), keys).open();
+    Store store;
+    try (Meter meter = console.meter()) {
+      // A signal does not cancel this: a server that is stopped while it starts exits with 0.
+      ProgressListener shown =
+          progress -> {
+            boolean _ = meter.onProgress(progress);
+            return true;
+          };
+      store = builder(directory(), keys).progress(shown).open();
+    }
     if (store.recovery().created()) {
       console.note("created a new " + (keys == null ? "" : "encrypted ") + "store in " + directory);
     }
