@@ -16,6 +16,7 @@ import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.BackupInfo;
@@ -44,6 +45,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -246,7 +248,7 @@ final class LogArchiveTest implements Clock {
       archive(store);
       LogArchiving archiving = new LogArchiving(((OpenStore) store).core(), BACKUPS);
       write(store, 2, 20);
-      assertEquals(1, archiving.run(1, NONE).backup().number());
+      assertEquals(1, archiving.run(1 << 20, NONE).backup().number());
       write(store, 21, 25);
       assertEquals(2, archiving.run(1, NONE).backup().number());
       write(store, 26, 250);
@@ -255,6 +257,40 @@ final class LogArchiveTest implements Clock {
     }
     requireStopsAround(23);
     assertEquals(250, turnAt(new RestorePoint.Newest()));
+  }
+
+  @Test
+  void small_rounds_do_not_read_the_manifest_of_a_large_backup() {
+    options = StoreOptions.defaults().withSegment(ByteSize.ofKibibytes(64));
+    AtomicLong reads = new AtomicLong();
+    FileSystem watched =
+        new FaultFileSystem(
+            fs,
+            operation -> {
+              if (operation.kind() == FileOperation.Kind.OPEN
+                  && operation.path().startsWith(BACKUPS)
+                  && operation.path().toString().endsWith(".manifest")) {
+                reads.incrementAndGet();
+              }
+            });
+    try (Store store = open(watched, STORE)) {
+      LogArchiving archiving = new LogArchiving(((OpenStore) store).core(), BACKUPS);
+      Keyspace keyspace = store.keyspace("k");
+      byte[] incompressible = new byte[1 << 20];
+      new Random(1).nextBytes(incompressible);
+      for (int key = 0; key < 8; key++) {
+        keyspace.put(b("backed up " + key), incompressible);
+      }
+      archiving.run(1 << 20, NONE);
+      keyspace.put(b("archived"), new byte[1100 << 10]);
+      archiving.run(1 << 20, NONE);
+      assertTrue(reads.getAndSet(0) > 0);
+      for (int round = 0; round < 10; round++) {
+        keyspace.put(b("small"), b("value"));
+        assertEquals(1, archiving.run(1 << 20, NONE).backup().number());
+      }
+      assertEquals(0, reads.get());
+    }
   }
 
   @ParameterizedTest

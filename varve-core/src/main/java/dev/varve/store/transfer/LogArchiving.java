@@ -68,12 +68,10 @@ public final class LogArchiving {
                 if (writer.isNew()) {
                   earlier.follow(writer::previous);
                 }
-                long bytes = writer.found().bytes();
-                if (bytes > rolloverBytes && bytes > writer.backupBytes()) {
-                  return null;
-                }
                 BackupInfo extended = extend(writer);
-                return extended != null && hasOutgrownEngines(writer, extended) ? null : extended;
+                return extended != null && isTooLong(writer, extended, rolloverBytes)
+                    ? null
+                    : extended;
               });
     } catch (IOException e) {
       throw BackupLibrary.translated(to, e);
@@ -86,16 +84,25 @@ public final class LogArchiving {
     return new BackupReport(archive, archive.sequenceNumber(), progress.elapsed());
   }
 
-  /// Returns whether a restore would replay more log than fits in memory into an engine that the
-  /// store has left for the LSM tree. The log does not record such a switch, so only a new backup
-  /// passes it on. The backup's manifest is read once for each memory budget of archived log.
-  private boolean hasOutgrownEngines(ArchiveWriter writer, BackupInfo extended) throws IOException {
-    long step = store.budget().bytesMax();
+  /// Returns whether a restore would take too long to replay an archive. That depends on the
+  /// backup's manifest, which grows with the store, so it is decided only when the archive has
+  /// grown by a step. After a failed backup, archiving also continues until the next step.
+  private boolean isTooLong(ArchiveWriter writer, BackupInfo extended, long rolloverBytes)
+      throws IOException {
+    long memory = store.budget().bytesMax();
+    long step = Math.clamp(rolloverBytes / 8, 1, memory);
     long before = writer.isNew() ? 0 : writer.found().bytes();
+    long bytes = extended.bytes();
     if (extended.sequenceNumber() == writer.found().sequenceNumber()
-        || extended.bytes() / step == before / step) {
+        || bytes / step == before / step) {
       return false;
     }
+    return (bytes > rolloverBytes && bytes > writer.backupBytes())
+        || (bytes >= memory && predatesLsmTree(writer));
+  }
+
+  /// The log does not record a switch of engines, so a restore replays into those of the backup.
+  private boolean predatesLsmTree(ArchiveWriter writer) throws IOException {
     List<Integer> switched =
         store.keyspaceTable().all().stream()
             .filter(each -> each.files() != each.id() && each.options().engine() == EngineKind.LSM)
