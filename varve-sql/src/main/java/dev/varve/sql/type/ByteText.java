@@ -3,11 +3,19 @@ package dev.varve.sql.type;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// The hexadecimal and escaped text forms of `bytea`.
 public final class ByteText {
+  /// The value of each ASCII character as a hexadecimal digit, or -1.
+  private static final byte[] DIGITS = new byte[128];
+
+  static {
+    for (int c = 0; c < DIGITS.length; c++) {
+      DIGITS[c] = (byte) Character.digit(c, 16);
+    }
+  }
+
   private ByteText() {}
 
   /// Reads either input form. Text with a backslash that starts no escape stands for its own bytes.
@@ -26,17 +34,17 @@ public final class ByteText {
   public static byte[] fromHex(String text, int start) {
     byte[] bytes = new byte[(text.length() - start) / 2];
     int count = 0;
-    for (int at = start; at < text.length(); at++) {
+    for (int at = start, end = text.length(); at < end; at++) {
       char c = text.charAt(at);
       if (c > ' ' || " \t\n\r".indexOf(c) < 0) {
-        if (at + 1 == text.length()
-            || !HexFormat.isHexDigit(c)
-            || !HexFormat.isHexDigit(text.charAt(++at))) {
+        char next = ++at < end ? text.charAt(at) : ' ';
+        int value = (c | next) < DIGITS.length ? (DIGITS[c] << 4) | DIGITS[next] : -1;
+        if (value < 0) {
           throw new SqlException(
               SqlState.INVALID_PARAMETER_VALUE,
               "invalid hexadecimal data: " + Values.describe(text));
         }
-        bytes[count++] = (byte) HexFormat.fromHexDigits(text, at - 1, at + 1);
+        bytes[count++] = (byte) value;
       }
     }
     return count == bytes.length ? bytes : Arrays.copyOf(bytes, count);
