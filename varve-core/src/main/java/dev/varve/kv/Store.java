@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A directory of keyspaces that share one log and one order of commits.
@@ -144,6 +145,17 @@ public interface Store extends AutoCloseable {
   /// Opens an empty reservation on the store's memory budget.
   default MemoryReservation memoryReservation() {
     throw new UnsupportedOperationException("memoryReservation");
+  }
+
+  /// Opens an empty reservation for a cache, which the store shrinks like its own when it needs
+  /// memory. It does not count toward the half of the budget that limits other reservations.
+  ///
+  /// @param evict drops entries of at least the given number of bytes, or all, and
+  ///   [releases][MemoryReservation#release] their memory. It runs on any thread that needs memory,
+  ///   and must not throw. While a thread holds a lock that `evict` takes, it must neither reserve
+  ///   memory nor use the store.
+  default MemoryReservation cacheReservation(LongConsumer evict) {
+    return memoryReservation();
   }
 
   /// Creates an empty temporary file.

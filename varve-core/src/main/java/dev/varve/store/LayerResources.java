@@ -6,6 +6,7 @@ import dev.varve.kv.StoreClosedException;
 import dev.varve.store.commit.StoreCore;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
 
 /// The memory reservations and spill files of one store. Closing it releases those still open,
 /// because the budget may be shared with stores that stay open.
@@ -26,6 +27,12 @@ final class LayerResources {
   MemoryReservation reservation() {
     store.pipeline().requireOpen();
     return new Reservation();
+  }
+
+  /// Closing the store's account on the budget releases this memory.
+  MemoryReservation cacheReservation(LongConsumer evict) {
+    store.pipeline().requireOpen();
+    return new CacheReservation(store.budget(), evict, store.pipeline()::requireOpen);
   }
 
   SpillFile createSpillFile() {

@@ -72,6 +72,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -312,6 +313,11 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public MemoryReservation memoryReservation() {
     return resources.reservation();
+  }
+
+  @Override
+  public MemoryReservation cacheReservation(LongConsumer evict) {
+    return resources.cacheReservation(Objects.requireNonNull(evict, "evict"));
   }
 
   @Override

@@ -45,6 +45,6 @@ final class ColumnStore implements SegmentHost {
 
   void close() {
     merges.close();
-    var _ = cache.release(Long.MAX_VALUE);
+    cache.release(Long.MAX_VALUE);
   }
 }

@@ -55,16 +55,6 @@ public final class SqlMemory {
     return session.memory;
   }
 
-  /// Reserves memory, if necessary in place of cached columns.
-  public boolean tryReserve(MemoryReservation reservation, long bytes) {
-    while (!reservation.tryReserve(bytes)) {
-      if (!columns.release(bytes)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   /// Returns the memory that all sessions have reserved.
   public synchronized long total() {
     return total;
@@ -156,7 +146,7 @@ public final class SqlMemory {
       try {
         if (guaranteed) {
           held.reserve(bytes);
-        } else if (!tryReserve(held, bytes) && !held.awaitReserve(bytes)) {
+        } else if (!held.tryReserve(bytes) && !held.awaitReserve(bytes)) {
           throw refusal(
               needed,
               "other sessions and the store's data leave too little of the "
@@ -240,11 +230,6 @@ public final class SqlMemory {
       if (reservation != null) {
         reservation.release(Math.max(0, reservation.bytes() - reserved - cached));
       }
-    }
-
-    /// Returns the memory of all sessions.
-    public SqlMemory shared() {
-      return SqlMemory.this;
     }
 
     /// Lets the engines use bytes that a commit is about to release. They still count here.

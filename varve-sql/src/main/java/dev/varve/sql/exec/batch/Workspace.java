@@ -15,7 +15,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -41,7 +40,6 @@ public final class Workspace {
   private final Supplier<StatementContext> context;
   private final Supplier<Store> store;
   private final Runnable cancellation;
-  private BiPredicate<MemoryReservation, Long> attempt = MemoryReservation::tryReserve;
   private BooleanSupplier mayGrow = () -> true;
   private final Set<SpillFile> files = new HashSet<>();
   private @Nullable MemoryReservation reservation;
@@ -52,8 +50,6 @@ public final class Workspace {
 
   public Workspace(Tuning tuning, Supplier<StatementContext> context) {
     this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled());
-    attempt =
-        (held, bytes) -> context.get().transaction().memory().shared().tryReserve(held, bytes);
     meter = file -> context.get().transaction().session().activity().tempFiles().meter(file);
     if (INJECTS_FAULTS) {
       mayGrow = () -> context.get().transaction().passes(FaultPoint.GROWTH);
@@ -148,7 +144,7 @@ public final class Workspace {
     }
     if (force) {
       reservation.reserve(bytes);
-    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !attempt.test(reservation, bytes)) {
+    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !reservation.tryReserve(bytes)) {
       return false;
     }
     charge(bytes);

@@ -20,16 +20,15 @@ public final class ColumnCache {
 
   private record Cached(ColumnChunk chunk, long bytes) {}
 
-  private final Store store;
   private final long limit;
   private final Map<Key, Cached> chunks = new LinkedHashMap<>(16, 0.75f, true);
-  private @Nullable MemoryReservation reservation;
+  private final MemoryReservation reservation;
   private long size;
   private int refused;
 
   public ColumnCache(Store store) {
-    this.store = store;
     limit = store.options().memory().bytes() / 4;
+    reservation = store.cacheReservation(this::release);
   }
 
   synchronized @Nullable ColumnChunk get(Key key) {
@@ -37,35 +36,43 @@ public final class ColumnCache {
     return cached == null ? null : cached.chunk;
   }
 
-  synchronized void offer(Key key, ColumnChunk chunk, long bytes, boolean scanning) {
-    if (bytes > limit / 4
-        || chunks.containsKey(key)
-        || (scanning && size + bytes > limit && ++refused % ADMISSION != 0)) {
-      return;
-    }
-    shrink(limit - bytes);
-    if (reservation == null) {
-      reservation = store.memoryReservation();
-    }
-    if (reservation.tryReserve(bytes)) {
-      chunks.put(key, new Cached(chunk, bytes));
-      size += bytes;
+  /// Reserves outside the lock, because that can evict from this cache.
+  void offer(Key key, ColumnChunk chunk, long bytes, boolean scanning) {
+    if (makeRoom(key, bytes, scanning) && reservation.tryReserve(bytes)) {
+      add(key, new Cached(chunk, bytes));
     }
   }
 
-  /// Frees at least some bytes for another use, or all. Returns false if the cache was empty.
-  public synchronized boolean release(long bytes) {
-    long before = size;
+  private synchronized boolean makeRoom(Key key, long bytes, boolean scanning) {
+    if (bytes > limit / 4
+        || chunks.containsKey(key)
+        || (scanning && size + bytes > limit && ++refused % ADMISSION != 0)) {
+      return false;
+    }
+    shrink(limit - bytes);
+    return true;
+  }
+
+  private synchronized void add(Key key, Cached cached) {
+    if (chunks.putIfAbsent(key, cached) == null) {
+      size += cached.bytes;
+      shrink(limit);
+    } else {
+      reservation.release(cached.bytes);
+    }
+  }
+
+  /// Frees at least some bytes for another use, or all.
+  public synchronized void release(long bytes) {
     shrink(size - bytes);
-    return size < before;
   }
 
   private void shrink(long target) {
     Iterator<Cached> oldest = chunks.values().iterator();
-    while (size > target && oldest.hasNext() && reservation != null) {
+    while (size > target && oldest.hasNext()) {
       long bytes = oldest.next().bytes;
       oldest.remove();
-      reservation.release(Math.min(bytes, reservation.bytes()));
+      reservation.release(bytes);
       size -= bytes;
     }
   }
