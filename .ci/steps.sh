@@ -3,8 +3,7 @@
 set -euo pipefail
 cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 work=$(mktemp -d)
-linter=
-trap '[ -z "$linter" ] || kill -- "-$linter" 2> /dev/null || true; rm -rf "$work"' EXIT
+trap 'rm -rf "$work"' EXIT
 jdk=$(sh -c '. "$0" && echo "$jdk"' varve-cli/src/dist/lib/launcher.sh)
 # The launcher would otherwise build its start-up cache in the background.
 export VARVE_AOT=off
@@ -53,25 +52,6 @@ lint() {
   # The examples are in no module; examples/run compiles them.
   sed '/^examples\//d' "$work/java" > "$work/compiled"
   tool dev.varve.checks.Lint "$work/compiled" || fail "the linters reported the findings above"
-}
-
-# lint_in_background LIST: lints with the CPU time that the tests leave. Nothing may be compiled
-# until await_lint.
-lint_in_background() {
-  set -m # A process group of its own lets the exit trap end it.
-  (renice -n 19 -p "$BASHPID" > /dev/null && lint "$1") > "$work/lint" 2>&1 < /dev/null &
-  linter=$!
-  set +m
-}
-
-await_lint() {
-  [ -n "$linter" ] || return 0
-  local status=0
-  step "waiting for the linters"
-  wait "$linter" || status=$?
-  linter=
-  cat "$work/lint"
-  return $status
 }
 
 # Prints the number that chooses this tree's share of the tests.
@@ -151,6 +131,5 @@ run_share() {
   repeat="VARVE_SHARE=$number .ci/full share"
   select_tests share "$number" > "$work/selection"
   run_tests "$work/selection"
-  await_lint
   "check_${shipped[number % ${#shipped[@]}]}"
 }
