@@ -6,8 +6,9 @@ import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.StoreClosedException;
 import java.util.function.LongConsumer;
 
-/// The memory of a layer's cache, which the budget reclaims like that of the store's own caches.
-/// The budget refers to it only while it holds memory, so an abandoned cache can be collected.
+/// The memory of a cache outside the engines, which the budget reclaims like that of the store's
+/// own caches. The budget refers to it only while it holds memory, so an abandoned cache can be
+/// collected.
 ///
 /// @threads safe. Its lock is never held while memory is reclaimed, so any thread may release.
 final class CacheReservation implements MemoryReservation, MemoryReclaimer {

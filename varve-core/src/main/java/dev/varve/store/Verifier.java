@@ -1,6 +1,5 @@
 package dev.varve.store;
 
-import dev.varve.cache.CacheLoan;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.Engine;
 import dev.varve.engine.EngineCursor;
@@ -54,6 +53,10 @@ final class Verifier {
   private final List<String> problems = new ArrayList<>();
   private final List<String> notices = new ArrayList<>();
   private final long begun;
+
+  /// Makes the store's caches shrink by the size of the copies. Writers can reclaim it.
+  private final CacheReservation copiesMemory;
+
   private int files;
   private long bytes;
   private long entries;
@@ -62,6 +65,19 @@ final class Verifier {
     this.store = store;
     this.listener = listener;
     this.begun = store.clock().nanos();
+    copiesMemory =
+        new CacheReservation(store.budget(), this::uncharge, store.pipeline()::requireOpen);
+  }
+
+  private void charge(MemoryBudget copies) {
+    long missing = copies.used() - copiesMemory.bytes();
+    if (missing > 0) {
+      boolean _ = copiesMemory.tryReserve(missing);
+    }
+  }
+
+  private synchronized void uncharge(long amount) {
+    copiesMemory.release(Math.min(amount, copiesMemory.bytes()));
   }
 
   VerifyReport run(boolean deep) {
@@ -259,15 +275,13 @@ final class Verifier {
     Map<Integer, Long> held = new HashMap<>();
     // Bounds the copies' caches. It is separate, so that the copies cannot crowd out writers.
     MemoryBudget budget = new MemoryBudget(store.budget().bytesMax() / 4);
-    CacheLoan loan = CacheLoan.from(store.budget());
-    Runnable borrow = () -> loan.raiseTo(budget.used());
     try {
       for (Catalog.Entry entry : catalog.keyspaces()) {
         Engine copy =
             newCopy(entry.files(), entry.name(), KeyspaceOptions.parse(entry.options()), budget);
         copies.put(entry.id(), copy);
         copy.load(entry.engineState(), listener);
-        borrow.run();
+        charge(budget);
         held.put(entry.id(), Math.max(entry.flushedThrough(), copy.flushedThrough()));
       }
       Copies all = new Copies(copies, held, catalog.catalogThrough(), budget);
@@ -279,7 +293,7 @@ final class Verifier {
             (kind, number, array, offset, length) -> {
               if (kind == RecordKind.COMMIT) {
                 replay(all, number, reader.reset(array, offset, offset + length));
-                borrow.run();
+                charge(budget);
               }
             })) {
           // Replaying is all.
@@ -290,11 +304,11 @@ final class Verifier {
         if (copy == null) {
           problems.add("the files do not contain keyspace '" + keyspace.name() + "'");
         } else {
-          compare(keyspace, copy, sequence, borrow);
+          compare(keyspace, copy, sequence, budget);
         }
       }
     } finally {
-      loan.close();
+      uncharge(Long.MAX_VALUE);
       copies.values().forEach(Engine::close);
     }
   }
@@ -362,7 +376,7 @@ final class Verifier {
     }
   }
 
-  private void compare(KeyspaceState keyspace, Engine copy, long sequence, Runnable borrow) {
+  private void compare(KeyspaceState keyspace, Engine copy, long sequence, MemoryBudget budget) {
     long count = 0;
     try (EngineCursor cursor = keyspace.engine().cursor(KeyRange.all(), sequence)) {
       for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
@@ -373,7 +387,7 @@ final class Verifier {
           return;
         }
         count++;
-        borrow.run();
+        charge(budget);
         if (count % 4096 == 0) {
           report("compare " + keyspace.name(), "entries", count, copy.count());
         }
