@@ -197,7 +197,7 @@ public final class MemoryEngine implements Engine {
     entriesSeen.setRelease(entries);
     keyBytesSeen.setRelease(keyBytes);
     valueBytesSeen.setRelease(valueBytes);
-    revisions.reclaim(changes);
+    revisions.committed(changes);
     changes = 0;
     account();
     shrinkFileSoon();

@@ -446,7 +446,7 @@ final class RecordHeap {
 
   private static final byte[] NO_BYTES = new byte[0];
 
-  private int size(int address) {
+  int size(int address) {
     int slab = slab(address);
     return classes[slab] == LARGE ? slabBytes[slab] : SizeClasses.bytes(classes[slab]);
   }
