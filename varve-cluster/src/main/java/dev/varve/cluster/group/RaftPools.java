@@ -31,6 +31,8 @@ final class RaftPools {
   /// Must precede the start of a group.
   static synchronized void register(String group) {
     if (REGISTERED.isEmpty()) {
+      // Each thread would keep up to 256 buffers of 4 MiB for appends, outside the memory budget.
+      System.getProperties().putIfAbsent("jraft.recyclers.maxCapacityPerThread", "0");
       builtIn()
           .forEach(pool -> pool.setRejectedExecutionHandler((task, _) -> OVERFLOW.execute(task)));
     }

@@ -1,9 +1,11 @@
 package dev.varve.cluster.group;
 
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.alipay.sofa.jraft.closure.InternalClosure;
 import com.alipay.sofa.jraft.rpc.RpcUtils;
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.alipay.sofa.jraft.util.Utils;
 import java.util.Set;
@@ -11,11 +13,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RaftPoolsTest {
   private static final String GROUP = "busy";
+
+  @Test
+  void a_thread_does_not_keep_the_buffers_of_its_appends() {
+    RaftPools.register(GROUP);
+    ByteBufferCollector used = ByteBufferCollector.allocateByRecyclers(1 << 20);
+    used.recycle();
+    assertNotSame(used, ByteBufferCollector.allocateByRecyclers(10));
+  }
 
   @ParameterizedTest
   @ValueSource(strings = {"group", "internal", "rpc", "closure"})
