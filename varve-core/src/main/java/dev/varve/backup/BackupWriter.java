@@ -13,6 +13,7 @@ import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.PendingFile;
 import dev.varve.fs.StoreFile;
+import dev.varve.fs.UploadLostException;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.History;
@@ -181,8 +182,26 @@ public final class BackupWriter implements AutoCloseable {
       progress.add(image.length());
       return;
     }
+    for (int attempt = 1; ; attempt++) {
+      List<BackupPart> parts = new ArrayList<>();
+      try {
+        copy(source, image, old, parts);
+        files.add(new BackupFile(image.name(), role, parts));
+        return;
+      } catch (UploadLostException e) {
+        if (attempt == UploadLostException.ATTEMPTS_MAX) {
+          throw e;
+        }
+        written.removeLast();
+        progress.add(-parts.stream().mapToLong(BackupPart::length).sum());
+      }
+    }
+  }
+
+  /// Writes the parts of a file that differ from its earlier copy, and adds all parts to a list.
+  private void copy(Path source, FileImage image, @Nullable BackupFile old, List<BackupPart> parts)
+      throws IOException {
     Data name = new Data(number, files.size());
-    List<BackupPart> parts = new ArrayList<>();
     try (FileImageReader reader = new FileImageReader(fs, source, image)) {
       for (int length = reader.read(buffer); length > 0; length = reader.read(buffer)) {
         byte[] digest = sha256.of(buffer, length);
@@ -197,7 +216,6 @@ public final class BackupWriter implements AutoCloseable {
     } finally {
       closeData();
     }
-    files.add(new BackupFile(image.name(), role, parts));
   }
 
   /**

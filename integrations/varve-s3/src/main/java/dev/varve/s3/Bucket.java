@@ -1,5 +1,6 @@
 package dev.varve.s3;
 
+import dev.varve.fs.UploadLostException;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -223,9 +224,13 @@ record Bucket(Requests requests, String name) {
 
   /// Discards the parts of an upload.
   void abort(String key, String upload) throws IOException {
-    send(
-        key,
-        client -> client.abortMultipartUpload(to -> to.bucket(name).key(key).uploadId(upload)));
+    try {
+      send(
+          key,
+          client -> client.abortMultipartUpload(to -> to.bucket(name).key(key).uploadId(upload)));
+    } catch (UploadLostException _) {
+      // The service has discarded them already.
+    }
   }
 
   /// Discards the unfinished uploads directly below a prefix, which a service charges for.

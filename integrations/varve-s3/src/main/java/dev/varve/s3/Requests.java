@@ -1,5 +1,6 @@
 package dev.varve.s3;
 
+import dev.varve.fs.UploadLostException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -121,9 +122,12 @@ final class Requests {
           new AccessDeniedException(
               url, null, problem + "; check the credentials and their permissions");
       case 404 ->
-          code.equals("NoSuchBucket")
-              ? new FileSystemException(url, null, "the bucket does not exist; create it first")
-              : new NoSuchFileException(url);
+          switch (code) {
+            case "NoSuchBucket" ->
+                new FileSystemException(url, null, "the bucket does not exist; create it first");
+            case "NoSuchUpload" -> new UploadLostException(url);
+            default -> new NoSuchFileException(url);
+          };
       case 412 -> new FileAlreadyExistsException(url, null, "another writer has changed it");
       default -> new FileSystemException(url, null, problem);
     };

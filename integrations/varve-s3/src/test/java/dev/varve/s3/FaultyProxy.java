@@ -65,6 +65,10 @@ public final class FaultyProxy implements AutoCloseable {
       while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
         head.append((char) in.readUnsignedByte());
       }
+      // The client would wait three seconds for this reply before it sends a body.
+      if (head.indexOf("100-continue") >= 0) {
+        client.getOutputStream().write("HTTP/1.1 100 Continue\r\n\r\n".getBytes(UTF_8));
+      }
       Matcher length = LENGTH.matcher(head);
       byte[] body = new byte[length.find() ? Integer.parseInt(length.group(1)) : 0];
       in.readFully(body);

@@ -44,6 +44,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -53,6 +54,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backups and archives on SeaweedFS, through a proxy that injects faults.
 @Tag("acceptance")
@@ -159,6 +162,49 @@ final class S3BackupTest {
     assertEquals(
         List.of(),
         objects(prefix + "/").stream().filter(key -> key.contains("backup-0000000001")).toList());
+    assertEquals(written, newest());
+  }
+
+  /// Takes a backup without the proxy, and has the service discard its first uploads once they have
+  /// a part.
+  private void backUpLosingUploads(Store store, int losses) {
+    Bucket bucket = SeaweedFs.bucket(service.port());
+    AtomicInteger left = new AtomicInteger(losses);
+    store.backup(
+        path(service.port(), Lease.TERM),
+        BackupOptions.defaults(),
+        progress -> {
+          assertTrue(progress.done() <= progress.total());
+          assertDoesNotThrow(
+              () -> {
+                boolean uploading =
+                    !bucket
+                        .send(
+                            "",
+                            client ->
+                                client.listMultipartUploads(to -> to.bucket("test").prefix(prefix)))
+                        .uploads()
+                        .isEmpty();
+                if (uploading && left.getAndDecrement() > 0) {
+                  bucket.abortAll(prefix + "/");
+                }
+              });
+          return true;
+        });
+    assertTrue(left.get() < 0);
+  }
+
+  /// The next part is short in one case, and exceeds the socket's buffer in the other.
+  @ParameterizedTest
+  @ValueSource(ints = {530, 1200})
+  void a_backup_repeats_an_upload_that_the_service_discards(int values) {
+    try (Store store = Varve.open(root.resolve("store"))) {
+      write(store, values);
+      StoreIoException failure =
+          assertThrows(StoreIoException.class, () -> backUpLosingUploads(store, 3));
+      assertTrue(failure.getMessage().contains("discarded"), failure.getMessage());
+      backUpLosingUploads(store, 2);
+    }
     assertEquals(written, newest());
   }
 

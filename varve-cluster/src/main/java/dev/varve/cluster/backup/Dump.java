@@ -3,6 +3,7 @@ package dev.varve.cluster.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.fs.UploadLostException;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.EncryptionKey;
@@ -90,6 +91,20 @@ public final class Dump {
   }
 
   private List<Manifest.Run> extend(
+      List<Manifest.Run> base, String name, @Nullable EncryptionKey key) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return writeRun(base, name, key);
+      } catch (StoreIoException e) {
+        if (!(e.getCause() instanceof UploadLostException)
+            || attempt == UploadLostException.ATTEMPTS_MAX) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private List<Manifest.Run> writeRun(
       List<Manifest.Run> base, String name, @Nullable EncryptionKey key) {
     changed = base.isEmpty();
     MessageDigest digest = Manifest.sha256();

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
 import dev.varve.cluster.FormatPage;
+import dev.varve.fs.UploadLostException;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.ByteSize;
@@ -24,6 +25,7 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.PruneReport;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -128,6 +131,27 @@ final class RunsTest {
       assertEquals(describe(store), load(runs), "round " + round);
     }
     assertEquals(16, longest);
+  }
+
+  private List<Manifest.Run> dumpLosingUploads(int losses) {
+    AtomicInteger left = new AtomicInteger(losses);
+    Runnable failure =
+        () -> {
+          if (left.getAndDecrement() > 0) {
+            throw new StoreIoException("cannot write", new UploadLostException("s3://test/run"));
+          }
+        };
+    try (Snapshot snapshot = store.snapshot()) {
+      return new Dump(directory(), store.keyspaces(), snapshot, keys, failure)
+          .write(1, ++number, List.of());
+    }
+  }
+
+  @Test
+  void a_run_whose_upload_is_lost_is_written_again() {
+    fill("users", 2000);
+    assertEquals(describe(store), load(dumpLosingUploads(2)));
+    assertThrows(StoreIoException.class, () -> dumpLosingUploads(3));
   }
 
   @Test
