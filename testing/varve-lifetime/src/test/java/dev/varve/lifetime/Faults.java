@@ -74,17 +74,24 @@ final class Faults {
   /// Fills the option `disk` with a table. Writes must resume once that is dropped.
   private void fillQuota() throws Exception {
     Base.Node node = anyNode();
-    base.restart(node, node.daemon().diskBytes() * 3 / 2 + (192 << 20));
+    // Data shards stop at three quarters of a node's bound. Replicating a ballast that grows with
+    // the data would take so long that the faults reach into the calm period.
+    long used = node.daemon().diskBytes();
+    base.restart(node, used + used / (base.clustered ? 3 : 2) + (192 << 20));
     try {
       Site.await(
           "a full disk",
           () -> {
             try (Sql sql = base.sql()) {
-              sql.run("CREATE TABLE IF NOT EXISTS ballast (body bytea)");
+              sql.run(
+                  "CREATE TABLE IF NOT EXISTS ballast (id uuid, body bytea)"
+                      + (base.clustered ? " DISTRIBUTE BY (id)" : ""));
               byte[] body = new byte[100_000];
               new Random(1).nextBytes(body);
               while (true) {
-                sql.run("INSERT INTO ballast SELECT ? FROM generate_series(1, 10)", (Object) body);
+                sql.run(
+                    "INSERT INTO ballast SELECT gen_random_uuid(), ? FROM generate_series(1, 10)",
+                    (Object) body);
               }
             } catch (SQLException e) {
               if (!"53100".equals(e.getSQLState())) {
