@@ -174,6 +174,9 @@ public interface Engine extends AutoCloseable {
   /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
   default void awaitRoom(long bytes, boolean mayRefuse) {}
 
+  /// Throws if [#awaitRoom] would reject a commit, but never waits.
+  default void requireFlushable() {}
+
   /// Starts writing files for an ingest. Returns null if the engine does not support ingestion.
   ///
   /// @deprecated the store no longer calls it; bulk loads use [#newRun]

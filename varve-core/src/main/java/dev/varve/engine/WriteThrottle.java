@@ -169,6 +169,16 @@ public final class WriteThrottle {
     }
   }
 
+  /// Like [Engine#requireFlushable].
+  public void requireFlushable() {
+    Exception why = backlog.failure();
+    if (why != null && backlog.share() == 0) {
+      backlog.request();
+      stalls.refused();
+      throw refused(why);
+    }
+  }
+
   private void awaitNotFull(boolean mayRefuse) {
     long begun = context.clock().nanos();
     long nap = FULL_SLEEP_NANOS_MIN;

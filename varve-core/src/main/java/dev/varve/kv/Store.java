@@ -563,6 +563,10 @@ public interface Store extends AutoCloseable {
   /// @throws DiskFullException if they do not fit
   default void awaitDiskSpace(long bytes) {}
 
+  /// Waits for the delay that a written batch has [deferred][WriteBatch#deferThrottling], if any.
+  /// The batch is already committed, so this does not throw if the store has failed or is closed.
+  default void throttle(WriteBatch batch) {}
+
   /// Returns the current statistics.
   StoreStats stats();
 

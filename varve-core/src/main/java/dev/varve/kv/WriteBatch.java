@@ -28,6 +28,7 @@ public final class WriteBatch {
   private List<SortedRun> runs = List.of();
   private boolean onlyDeletes = true;
   private boolean freesSpace;
+  private boolean defersThrottling;
 
   /// An empty batch. It grows up to [Limits#BATCH_BYTES_MAX].
   public WriteBatch() {
@@ -154,6 +155,7 @@ public final class WriteBatch {
     runs = List.of();
     onlyDeletes = true;
     freesSpace = false;
+    defersThrottling = false;
     return this;
   }
 
@@ -232,6 +234,19 @@ public final class WriteBatch {
   /// Returns whether the batch only deletes, or was [marked][#markFreesSpace].
   public boolean freesSpace() {
     return onlyDeletes || freesSpace;
+  }
+
+  /// Leaves the delay for a backlog of flushes to [Store#throttle], which the caller must call
+  /// after the write. This is for a caller that writes under a lock of its own. The write still
+  /// waits for memory and disk space.
+  public WriteBatch deferThrottling() {
+    defersThrottling = true;
+    return this;
+  }
+
+  /// Returns whether [#deferThrottling] was called.
+  public boolean defersThrottling() {
+    return defersThrottling;
   }
 
   /// The mutations in their encoded form.

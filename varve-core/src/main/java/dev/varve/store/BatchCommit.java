@@ -39,7 +39,10 @@ final class BatchCommit {
     CommitPipeline pipeline = store.pipeline();
     for (Keyspace keyspace : batch.keyspaces()) {
       pipeline.awaitRoom(
-          own(store, keyspace).keyspace().engine(), batch.byteSize(), !batch.freesSpace());
+          own(store, keyspace).keyspace().engine(),
+          batch.byteSize(),
+          !batch.freesSpace(),
+          batch.defersThrottling());
     }
     if (mayRead(store, batch)) {
       BeforeLane.fetch(store, encoded);
@@ -56,6 +59,16 @@ final class BatchCommit {
       return batch.isEmpty() ? 0 : pipeline.commit(lane, encoded, durability, freesSpace);
     } finally {
       pipeline.unlock(lane);
+    }
+  }
+
+  /// See [dev.varve.kv.Store#throttle].
+  static void throttle(StoreCore store, WriteBatch batch) {
+    List<Keyspace> keyspaces = batch.keyspaces();
+    for (int i = 0; i < keyspaces.size(); i++) {
+      if (keyspaces.get(i) instanceof StoreKeyspace own) {
+        store.pipeline().throttle(own.keyspace().engine(), batch.byteSize());
+      }
     }
   }
 

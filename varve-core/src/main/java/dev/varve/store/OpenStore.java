@@ -637,6 +637,13 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
+  public void throttle(WriteBatch batch) {
+    if (batch.defersThrottling()) {
+      BatchCommit.throttle(core, batch);
+    }
+  }
+
+  @Override
   public void awaitDiskSpace(long bytes) {
     core.pipeline().requireWritable();
     core.pipeline().requireUsable();

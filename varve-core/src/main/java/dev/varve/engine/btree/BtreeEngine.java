@@ -342,6 +342,11 @@ public final class BtreeEngine implements Engine {
   }
 
   @Override
+  public void requireFlushable() {
+    parts().flush.throttle().requireFlushable();
+  }
+
+  @Override
   public byte @Nullable [] get(byte[] key, long sequence) {
     return parts().reader.get(key, sequence);
   }

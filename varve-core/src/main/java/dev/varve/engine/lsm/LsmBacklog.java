@@ -55,8 +55,8 @@ final class LsmBacklog implements WriteThrottle.Backlog {
     ReadState seen = state.now();
     int files = seen.files().levelZeroRuns();
     long bytes = 0;
-    if (isTight() && (!seen.sealed().isEmpty() || compaction.isRunning())) {
-      // What is being written gives memory back.
+    if (isTight() && !seen.sealed().isEmpty()) {
+      // The flush frees memory soon. A compaction frees little, and can take minutes.
       return 0;
     }
     if (!seen.sealed().isEmpty()) {

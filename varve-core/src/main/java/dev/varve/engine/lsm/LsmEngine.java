@@ -227,6 +227,11 @@ public final class LsmEngine implements Engine {
   }
 
   @Override
+  public void requireFlushable() {
+    flush.throttle().requireFlushable();
+  }
+
+  @Override
   public byte @Nullable [] get(byte[] key, long sequence) {
     return find(key, sequence, true);
   }

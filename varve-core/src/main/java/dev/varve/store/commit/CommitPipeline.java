@@ -156,19 +156,38 @@ public final class CommitPipeline {
   ///
   /// @throws StoreFailedException when the store fails meanwhile
   public void awaitRoom(Engine engine, long bytes, boolean mayRefuse) {
+    awaitRoom(engine, bytes, mayRefuse, false);
+  }
+
+  /// Like [#awaitRoom(Engine, long, boolean)].
+  ///
+  /// @param deferred whether the caller will call [#throttle] after its commit
+  public void awaitRoom(Engine engine, long bytes, boolean mayRefuse, boolean deferred) {
     requireWritable();
     if (closed || failure.isFailed()) {
       return;
     }
     try {
       disk.await(bytes, !mayRefuse);
-      engine.awaitRoom(bytes, mayRefuse);
+      // Deletes do not wait for memory, so only the engine's delay bounds what they take.
+      if (!deferred || (!mayRefuse && !budget.fits(bytes))) {
+        engine.awaitRoom(bytes, mayRefuse);
+      } else if (mayRefuse) {
+        engine.requireFlushable();
+      }
       if (mayRefuse) {
         awaitMemory(buffers.required(bytes));
       }
     } catch (VarveException e) {
       requireSound();
       throw e;
+    }
+  }
+
+  /// Delays the writer of a commit that was not delayed before it was written.
+  public void throttle(Engine engine, long bytes) {
+    if (!closed && !failure.isFailed()) {
+      engine.awaitRoom(bytes, false);
     }
   }
 

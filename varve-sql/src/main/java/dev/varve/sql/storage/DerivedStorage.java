@@ -142,10 +142,12 @@ public final class DerivedStorage {
 
     /// Applies the write. Fails if the index was dropped.
     public void commit() {
+      store.deferThrottling(batch);
       synchronized (store) {
         owner(store.schema());
         store.commitDerived(index.space(), batch);
       }
+      store.throttle(batch);
     }
   }
 }

@@ -220,13 +220,16 @@ final class SegmentMerges {
             uploads.add(segment.number());
             merged.add(store.columns.uploads.upload(view.space, segment, table));
           });
+      WriteBatch batch;
       synchronized (store) {
-        WriteBatch batch =
-            store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
-        if (batch != null) {
-          store.commitAside(batch);
+        batch = store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
+        if (batch == null) {
+          return;
         }
+        store.deferThrottling(batch);
+        store.commitAside(batch);
       }
+      store.throttle(batch);
     } finally {
       uploads.forEach(number -> store.columns.uploads.abandon(view.space, number));
     }

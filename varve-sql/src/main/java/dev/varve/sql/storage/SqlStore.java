@@ -373,17 +373,43 @@ public final class SqlStore {
   }
 
   /// Applies a small write that no query reads, unless the table has changed.
-  public synchronized boolean commitFor(Table table, WriteBatch batch) {
-    if (schema.findTable(table.id()) != table) {
-      return false;
+  public boolean commitFor(Table table, WriteBatch batch) {
+    deferThrottling(batch);
+    synchronized (this) {
+      if (schema.findTable(table.id()) != table) {
+        return false;
+      }
+      commitUnawaited(batch.markFreesSpace());
     }
-    commitUnawaited(batch.markFreesSpace());
+    throttle(batch);
     return true;
   }
 
   /// Applies a write that belongs to no transaction and that no snapshot reads.
-  public synchronized void commitAside(WriteBatch batch) {
-    commitUnawaited(batch);
+  public void commitAside(WriteBatch batch) {
+    boolean nested = Thread.holdsLock(this);
+    if (!nested) {
+      deferThrottling(batch);
+    }
+    synchronized (this) {
+      commitUnawaited(batch);
+    }
+    if (!nested) {
+      throttle(batch);
+    }
+  }
+
+  /// Keeps a writer that outpaces the disk from waiting under the commit lock, where it would hold
+  /// up all other writers and a server's readers. The caller must then call [#throttle].
+  void deferThrottling(WriteBatch batch) {
+    if (storage.isLocal()) {
+      batch.deferThrottling();
+    }
+  }
+
+  /// Waits for the delay that a written batch has deferred. Call it without the commit lock.
+  void throttle(WriteBatch batch) {
+    storage.store().throttle(batch);
   }
 
   /// Like [#commitAside], for a batch that is built under the commit lock. It shares its round of
@@ -608,6 +634,7 @@ public final class SqlStore {
         awaitDiskSpace(transaction, batch);
       }
       storage.store().prefetch(batch);
+      deferThrottling(batch);
       CompletableFuture<Void> durable;
       boolean pipelined;
       synchronized (this) {
@@ -628,6 +655,9 @@ public final class SqlStore {
       }
       if (pipelined) {
         SubmittedCommits.await(durable);
+      } else if (decision == null) {
+        // A staged commit's caller holds the lock, and the steps that follow are throttled.
+        throttle(batch);
       }
       return durable;
     } catch (RuntimeException | Error e) {

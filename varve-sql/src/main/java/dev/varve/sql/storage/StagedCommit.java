@@ -168,8 +168,11 @@ public final class StagedCommit {
     Step step = new Step(state);
     synchronized (store) {
       // Another transaction may have replaced some of these writes.
-      return (state.lastCommit > seen ? new Step(state) : step).commit();
+      step = state.lastCommit > seen ? new Step(state) : step;
+      step.commit();
     }
+    store.throttle(step.batch);
+    return step.last;
   }
 
   /// The writes of one batch.
@@ -235,7 +238,7 @@ public final class StagedCommit {
     }
 
     /// The caller holds the commit lock.
-    byte @Nullable [] commit() {
+    void commit() {
       if (last != null) {
         if (series != null) {
           Table table = requireNonNull(tableOf(store.schema(), state.space));
@@ -244,10 +247,10 @@ public final class StagedCommit {
         state.raiseCeiling(last);
       }
       if (!batch.isEmpty()) {
+        store.deferThrottling(batch);
         store.commitAside(grows ? batch : batch.markFreesSpace());
       }
       undeletedBytes = undeleted;
-      return last;
     }
   }
 

@@ -288,16 +288,18 @@ public final class StagedCommits {
   }
 
   private void remove(StagedCommit commit) {
+    WriteBatch batch = new WriteBatch().markFreesSpace();
+    store.deferThrottling(batch);
     synchronized (store) {
       Map<Space, StagedCommit> rest = new HashMap<>(pending);
       if (rest.values().removeIf(each -> each == commit)) {
-        WriteBatch batch = new WriteBatch().markFreesSpace();
         batch.deleteRange(commit.staging, commit.writes.all());
         new CatalogRecords(store.catalog().keyspace).deleteStaged(batch, commit.writes.id());
         store.commitAside(batch);
         pending = rest;
       }
     }
+    store.throttle(batch);
   }
 
   private void drop(Keyspace staging, KeyRange entries) {
