@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Snapshot;
@@ -55,6 +56,16 @@ final class OldRevisionsTest {
       keyspace.put(key(1), new byte[1_000_000]);
       assertMemoryBelow(4_500_000);
     }
+  }
+
+  @Test
+  void a_large_write_gets_the_memory_of_what_was_just_deleted() {
+    for (int i = 0; i < 14; i++) {
+      keyspace.put(key(i), new byte[1_000_000]);
+    }
+    keyspace.deleteRange(KeyRange.all());
+    keyspace.put(key(1), new byte[4_000_000]);
+    assertMemoryBelow(4_500_000);
   }
 
   @Test

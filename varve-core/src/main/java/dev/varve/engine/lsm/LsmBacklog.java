@@ -81,7 +81,9 @@ final class LsmBacklog implements WriteThrottle.Backlog {
     List<Memtable> sealed = state.now().sealed();
     return sealed.isEmpty() && !compaction.isRunning()
         ? 0
-        : settings.workBytes() + sealed.stream().mapToLong(Memtable::memoryBytes).sum();
+        : settings.workBytes()
+            + compaction.memoryBytes()
+            + sealed.stream().mapToLong(Memtable::memoryBytes).sum();
   }
 
   @Override

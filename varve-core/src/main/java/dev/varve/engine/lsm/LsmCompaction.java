@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The compaction of one engine, and what it is given of it.
@@ -52,6 +53,9 @@ final class LsmCompaction implements CompactionEnvironment {
 
   /** Whether a look for old tombstones is arranged. */
   private final AtomicBoolean looking = new AtomicBoolean();
+
+  /// Mostly the hashes for filters, which for short keys exceed the file itself.
+  private final AtomicLong outputMemoryBytes = new AtomicLong();
 
   private volatile @Nullable Throwable failure;
 
@@ -156,6 +160,13 @@ final class LsmCompaction implements CompactionEnvironment {
     return failure;
   }
 
+  /// Returns about the memory of the running compactions. Each input has a read buffer, and takes
+  /// as much again for its index and a decompressed block.
+  long memoryBytes() {
+    return outputMemoryBytes.get()
+        + 2L * scheduler.openInputs() * files.environment().bufferBytes();
+  }
+
   /// Whether one is under way.
   boolean isRunning() {
     return scheduler.isRunning();
@@ -206,7 +217,9 @@ final class LsmCompaction implements CompactionEnvironment {
 
   @Override
   public SstableWriter create(long number) throws IOException {
-    return files.newSstable(number);
+    SstableWriter writer = files.newSstable(number);
+    writer.reportMemoryTo(outputMemoryBytes::addAndGet);
+    return writer;
   }
 
   @Override

@@ -107,6 +107,9 @@ public final class CommitPipeline {
   private volatile long nextTrim;
   private volatile long nextReclaim;
 
+  /// Set when a write does not fit, which for a large one happens before memory is scarce.
+  private volatile boolean reclaimDue;
+
   /** Created under all lanes by the first read-modify-write; until then commits skip it. */
   private volatile @Nullable ReadGuards guards;
 
@@ -195,7 +198,7 @@ public final class CommitPipeline {
   /// The caller holds no lane.
   public void awaitMemory(long bytes) {
     if (!budget.fits(bytes) && !buffers.awaitFree(bytes, () -> !closed && !failure.isFailed())) {
-      nextReclaim = 0;
+      reclaimDue = true;
     }
   }
 
@@ -304,9 +307,11 @@ public final class CommitPipeline {
       nextTrim = acceptedBytes + (budget.bytesMax() >> TRIM_SHIFT);
       buffers.trim();
     }
-    if (commits < nextReclaim || budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT)) {
+    if (!reclaimDue
+        && (commits < nextReclaim || budget.fitsSoon(budget.bytesMax() >> RECLAIM_SHIFT))) {
       return;
     }
+    reclaimDue = false;
     nextReclaim = commits + buffers.keyspaces() / KEYSPACES_PER_COMMIT;
     buffers.relieve(budget.bytesMax() >> RECLAIM_SHIFT);
     reclaim();

@@ -471,6 +471,14 @@ public final class CompactionScheduler implements AutoCloseable {
     counters.joins();
   }
 
+  /// Returns how many files the running compactions read at a time, without taking the lock.
+  public int openInputs() {
+    return running.stream()
+        .mapToInt(
+            job -> job.threads * (1 + (job.merge.level() == 0 ? job.merge.upper().size() : 1)))
+        .sum();
+  }
+
   /// Returns whether a compaction is running, without taking the lock.
   public boolean isRunning() {
     return !running.isEmpty() && running.stream().anyMatch(job -> job.threads > 0);

@@ -33,7 +33,7 @@ public record SstableEnvironment(
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
   /// How much is read ahead or written at once: less where there is little memory.
-  int bufferBytes() {
+  public int bufferBytes() {
     return (int) Math.clamp(budget.bytesMax() >> BUFFER_SHIFT, BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
   }
 

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes an sstable, entry by entry in their order. The file has its name, durably, when [#finish]
@@ -66,6 +67,8 @@ public final class SstableWriter implements AutoCloseable {
 
   /** What the budget was told that it uses. */
   private long memoryBytes;
+
+  private LongConsumer memoryListener = _ -> {};
 
   private byte[] plain = new byte[0];
 
@@ -334,8 +337,15 @@ public final class SstableWriter implements AutoCloseable {
   /** Tells the budget of the buffers, and of so many bytes that wait for the end. */
   private void account(long gathered) {
     long bytes = gathered + out.length + plain.length;
+    memoryListener.accept(bytes - memoryBytes);
     environment.budget().use(bytes - memoryBytes);
     memoryBytes = bytes;
+  }
+
+  /// Reports the bytes that this writer has charged to the budget, and each change of them.
+  public void reportMemoryTo(LongConsumer listener) {
+    memoryListener = listener;
+    listener.accept(memoryBytes);
   }
 
   private void appendBlock(BlockType type, byte[] bytes, int from, int length) throws IOException {
@@ -439,6 +449,7 @@ public final class SstableWriter implements AutoCloseable {
   @Override
   public void close() throws IOException {
     environment.budget().use(-memoryBytes);
+    memoryListener.accept(-memoryBytes);
     memoryBytes = 0;
     if (!finished) {
       environment.cache().forget(path);
