@@ -15,6 +15,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MutationReader;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
+import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.VerifyReport;
@@ -391,6 +392,10 @@ final class Verifier {
         if (count % 4096 == 0) {
           report("compare " + keyspace.name(), "entries", count, copy.count());
         }
+      }
+    } catch (StoreClosedException e) {
+      if (!keyspace.isDropped()) {
+        throw e;
       }
     }
     entries += count;

@@ -340,16 +340,8 @@ public final class LsmEngine implements Engine {
 
   @Override
   public EngineCursor cursor(KeyRange range, long sequence) {
-    int token = epochs.enter();
-    ReadState seen;
-    try {
-      seen = state.now();
-      seen.files().hold();
-    } finally {
-      epochs.exit(token);
-    }
-    return new MergingCursor(
-        seen, range, sequence, context.name(), compaction.load(), emptyRanges.scan(sequence));
+    return new LsmCursor(
+        state, range, sequence, context.name(), compaction.load(), emptyRanges.scan(sequence));
   }
 
   @Override

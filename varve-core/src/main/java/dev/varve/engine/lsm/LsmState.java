@@ -94,16 +94,21 @@ final class LsmState {
     }
   }
 
-  /// The files now, with a holder more; the caller releases them.
-  FileSet hold() {
+  /// Returns the current state; the caller releases its files.
+  ReadState holdAll() {
     int token = epochs.enter();
     try {
-      FileSet files = state.files();
-      files.hold();
-      return files;
+      ReadState seen = state;
+      seen.files().hold();
+      return seen;
     } finally {
       epochs.exit(token);
     }
+  }
+
+  /// The files now, with a holder more; the caller releases them.
+  FileSet hold() {
+    return holdAll().files();
   }
 
   /// The same; adds the sstables of its version to `all`, and those that were taken in and that the

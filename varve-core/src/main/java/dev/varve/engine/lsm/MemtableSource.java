@@ -4,22 +4,45 @@ import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.memtable.Memtable;
 import dev.varve.engine.lsm.memtable.MemtableCursor;
 import dev.varve.engine.lsm.sstable.Stamp;
+import java.lang.ref.WeakReference;
+import java.util.Arrays;
+import java.util.Objects;
 
-/// The entries of a memtable.
+/// The entries of a memtable, to which it refers weakly; see [LsmCursor].
 ///
 /// @threads one at a time
 final class MemtableSource extends EntrySource {
-  private final Memtable memtable;
+  private final WeakReference<Memtable> memtable;
   private final long sequence;
-  private final MemtableCursor cursor;
+
+  /// Any collection may clear it. The next step then seeks the current key again.
+  private WeakReference<MemtableCursor> position;
 
   MemtableSource(Memtable memtable, long sequence) {
-    this.memtable = memtable;
+    this.memtable = memtable.weakReference();
     this.sequence = sequence;
-    this.cursor = memtable.cursor(sequence, true);
+    position = new WeakReference<>(memtable.cursor(sequence, true));
   }
 
-  private boolean take(boolean found) {
+  private Memtable memtable() {
+    return Objects.requireNonNull(memtable.get());
+  }
+
+  private MemtableCursor cursor() {
+    MemtableCursor cursor = position.get();
+    return cursor != null ? cursor : reopen();
+  }
+
+  private MemtableCursor reopen() {
+    MemtableCursor cursor = memtable().cursor(sequence, true);
+    position = new WeakReference<>(cursor);
+    if (valid) {
+      boolean _ = cursor.seek(Arrays.copyOfRange(keyArray, keyOffset, keyOffset + keyLength));
+    }
+    return cursor;
+  }
+
+  private boolean take(MemtableCursor cursor, boolean found) {
     valid = found;
     if (found) {
       keyArray = cursor.array();
@@ -35,33 +58,39 @@ final class MemtableSource extends EntrySource {
 
   @Override
   boolean seekToFirst() {
-    return take(cursor.seekToFirst());
+    MemtableCursor cursor = cursor();
+    return take(cursor, cursor.seekToFirst());
   }
 
   @Override
   boolean seekToLast() {
-    return take(cursor.seekToLast());
+    MemtableCursor cursor = cursor();
+    return take(cursor, cursor.seekToLast());
   }
 
   @Override
   boolean seek(byte[] target) {
-    return take(cursor.seek(target));
+    MemtableCursor cursor = cursor();
+    return take(cursor, cursor.seek(target));
   }
 
   @Override
   boolean seekForPrevious(byte[] target) {
-    return take(cursor.seekForPrevious(target));
+    MemtableCursor cursor = cursor();
+    return take(cursor, cursor.seekForPrevious(target));
   }
 
   @Override
   boolean seekBefore(byte[] target) {
+    MemtableCursor cursor = cursor();
     boolean found = cursor.seekForPrevious(target);
-    return take((found && cursor.compareKey(target) == 0) ? cursor.previous() : found);
+    return take(cursor, (found && cursor.compareKey(target) == 0) ? cursor.previous() : found);
   }
 
   @Override
   boolean step(int direction) {
-    return take(direction > 0 ? cursor.next() : cursor.previous());
+    MemtableCursor cursor = cursor();
+    return take(cursor, direction > 0 ? cursor.next() : cursor.previous());
   }
 
   @Override
@@ -71,12 +100,12 @@ final class MemtableSource extends EntrySource {
 
   @Override
   long largestSequence() {
-    return memtable.largestSequence();
+    return memtable().largestSequence();
   }
 
   @Override
   void cover(byte[] key, Coverage coverage) {
-    coverage.cover(memtable.rangeTombstones().covering(key, 0, key.length, sequence, coverage));
+    coverage.cover(memtable().rangeTombstones().covering(key, 0, key.length, sequence, coverage));
   }
 
   @Override

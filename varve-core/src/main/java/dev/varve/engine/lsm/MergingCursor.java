@@ -66,7 +66,7 @@ final class MergingCursor implements EngineCursor {
   private long steps;
 
   /// @param state what to read; its files are held by the caller for this cursor, which gives them
-  ///   back
+  ///   back. The caller keeps its memtables reachable during each move.
   /// @param name the keyspace, for messages
   /// @param load told of what it reads
   MergingCursor(
@@ -100,6 +100,11 @@ final class MergingCursor implements EngineCursor {
       sources[count++] = new SstableSource(run, range, sequence);
     }
     this.queue = new SourceQueue(sources, count);
+  }
+
+  /// Returns whether the cursor is open, and a flush or compaction has replaced its files.
+  boolean isOutdated(ReadState now) {
+    return now.files() != files && !closed;
   }
 
   private static long head(byte @Nullable [] key) {
@@ -164,7 +169,7 @@ final class MergingCursor implements EngineCursor {
   }
 
   /** To the last key at `target`, unless that is excluded, or before; null: to the last of all. */
-  private boolean seekBackward(byte @Nullable [] target, boolean excluded) {
+  boolean seekBackward(byte @Nullable [] target, boolean excluded) {
     if (!begin(false)) {
       return false;
     }
@@ -185,7 +190,7 @@ final class MergingCursor implements EngineCursor {
   }
 
   /** To the first key behind `key`. */
-  private boolean seekBehind(byte[] key) {
+  boolean seekBehind(byte[] key) {
     if (!begin(true)) {
       return false;
     }

@@ -7,6 +7,7 @@ import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.KeyBatch;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -66,6 +67,7 @@ public final class Memtable implements AutoCloseable {
   private final AtomicLongArray figures = new AtomicLongArray(FIGURES);
   private final RecordArena arena;
   private final KeyTree tree;
+  private final WeakReference<Memtable> weakReference = new WeakReference<>(this);
   private volatile RangeTombstones rangeTombstones = RangeTombstones.NONE;
   private volatile boolean sealed;
   private boolean closed;
@@ -365,5 +367,10 @@ public final class Memtable implements AutoCloseable {
       closed = true;
       account(-memoryBytes.getPlain());
     }
+  }
+
+  /// Returns a reference that does not keep the memtable in the heap after its flush.
+  public WeakReference<Memtable> weakReference() {
+    return weakReference;
   }
 }
