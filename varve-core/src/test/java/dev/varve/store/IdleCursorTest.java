@@ -1,6 +1,7 @@
 package dev.varve.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -76,6 +77,7 @@ final class IdleCursorTest {
   }
 
   @Test
+  @Tag("slow")
   void a_verification_survives_the_drop_of_the_keyspace_that_it_scans() {
     for (int i = 0; i < 5000; i++) {
       keyspace.put(key(i), key(i));
@@ -85,6 +87,8 @@ final class IdleCursorTest {
           if (progress.task().equals("compare k")) {
             store.dropKeyspace("k");
           }
+          // A report that follows sooner would be omitted.
+          assertDoesNotThrow(() -> Thread.sleep(110));
           return true;
         };
     assertTrue(store.verify(true, dropping).isSound());
