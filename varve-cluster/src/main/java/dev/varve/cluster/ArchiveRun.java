@@ -73,6 +73,8 @@ final class ArchiveRun {
           if (replica == null || replica.data().applied() < append.span.last()) {
             throw new UsageException("the replica of shard " + append.span.shard() + " is behind");
           }
+          // The archive of a backup in progress may still need this span.
+          replica.keepLogAfter(append.span.after());
           try {
             long bytes =
                 ShardLog.append(

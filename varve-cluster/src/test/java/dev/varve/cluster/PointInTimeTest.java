@@ -40,10 +40,15 @@ final class PointInTimeTest {
   private String series;
 
   private TestCluster create(String name) {
+    return create(name, 8 << 20, "200ms");
+  }
+
+  private TestCluster create(String name, int snapshotAfter, String interval) {
     TestCluster cluster =
         new TestCluster(
             root.resolve(name),
-            new Tuning(Duration.ofSeconds(2), Duration.ofSeconds(4), ByteSize.ofBytes(8 << 20)));
+            new Tuning(
+                Duration.ofSeconds(2), Duration.ofSeconds(4), ByteSize.ofBytes(snapshotAfter)));
     cluster.memory = "96MiB";
     cluster.sql = true;
     cluster.keys = key;
@@ -52,7 +57,7 @@ final class PointInTimeTest {
             config
                 .with("backup-dir", root.resolve("shared").toString())
                 .with("backup-interval", "1d")
-                .with("archive-interval", "200ms");
+                .with("archive-interval", interval);
     return cluster;
   }
 
@@ -174,6 +179,22 @@ final class PointInTimeTest {
       assertFilled(next);
       assertEquals("3", next.call(0, "GET disturbed"));
       assertEquals(slots, next.node(0).layout().slots());
+    }
+  }
+
+  @Test
+  void writes_that_outpace_the_archive_leave_no_gap() throws InterruptedException {
+    try (TestCluster cluster = create("busy", 128 << 10, "3s")) {
+      form(cluster, 1);
+      Path directory = root.resolve("shared").resolve(series);
+      long backups = Series.at(directory).newest();
+      for (int i = 0; i < 8; i++) {
+        assertEquals(
+            "OK", cluster.call(0, "SET {ticks}large " + String.valueOf(i).repeat(150_000)));
+        Thread.sleep(250); // A node looks for due snapshots five times a second.
+      }
+      awaitArchive(cluster);
+      assertEquals(backups, Series.at(directory).newest());
     }
   }
 

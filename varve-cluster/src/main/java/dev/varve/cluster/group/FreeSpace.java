@@ -80,6 +80,11 @@ public final class FreeSpace {
     return logBytesMax;
   }
 
+  /// Returns whether a replica can afford to put off a snapshot after so much log.
+  boolean allowsLog(long bytes) {
+    return !low && bytes < Math.min(logBytesMax, (volumeBytes - LOW_BYTES) / 8);
+  }
+
   /// Returns whether the node should not lead.
   public boolean isLow() {
     return low;

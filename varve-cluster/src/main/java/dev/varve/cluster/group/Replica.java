@@ -68,6 +68,10 @@ public final class Replica implements AutoCloseable {
   private CompletableFuture<?> compaction = CompletableFuture.completedFuture(true);
   private CompletableFuture<?> runDeletion = compaction;
   private long compactedBelow;
+
+  /// The index after which an archive needs the log, while this replica leads.
+  private volatile long archivedThrough = Long.MAX_VALUE;
+
   private long quietTicks;
   private final ReclaimPace reclaims = new ReclaimPace(System.nanoTime());
 
@@ -205,7 +209,11 @@ public final class Replica implements AutoCloseable {
     if (inspects) {
       deleteAbandonedRuns();
     }
-    if (isSnapshotDue(peerIsCatchingUp) || (reclaiming && !peerIsCatchingUp)) {
+    if (!leads()) {
+      archivedThrough = Long.MAX_VALUE;
+    }
+    if ((isSnapshotDue(peerIsCatchingUp) && !waitsForArchive())
+        || (reclaiming && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }
     if (compaction.isDone() && compactedBelow != log.getFirstLogIndex()) {
@@ -236,6 +244,19 @@ public final class Replica implements AutoCloseable {
   /// Lets snapshots go without a checkpoint, once no earlier release can join or open them.
   public void stopSavingCheckpoints() {
     machine.savesCheckpoints = false;
+  }
+
+  /// Keeps the entries after an index for an archive, as far as the limits of the log allow.
+  public void keepLogAfter(long index) {
+    archivedThrough = index;
+  }
+
+  /// A snapshot truncates the log through the previous one.
+  private boolean waitsForArchive() {
+    long logged = machine.bytesSinceSnapshot.get();
+    return archivedThrough < machine.snapshotIndex
+        && logged / CATCH_UP_FACTOR < tuning.snapshotAfter().bytes()
+        && space.allowsLog(logged);
   }
 
   private boolean isSnapshotDue(boolean peerIsCatchingUp) {

@@ -47,6 +47,10 @@ final class ShardMachine extends StateMachineAdapter {
   private record Checksum(long index, CompletableFuture<String> value) {}
 
   final AtomicLong bytesSinceSnapshot = new AtomicLong();
+
+  /// The index of the last snapshot that was saved or loaded.
+  volatile long snapshotIndex;
+
   final AtomicLong snapshotReceived = new AtomicLong();
   final ExecutorService workers =
       Executors.newCachedThreadPool(
@@ -176,6 +180,7 @@ final class ShardMachine extends StateMachineAdapter {
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     bytesSinceSnapshot.set(0);
+    snapshotIndex = appliedThrough();
     checkpointBytes = 0;
     var _ =
         CompletableFuture.runAsync(this::recordIndex, Runnable::run)
@@ -215,6 +220,7 @@ final class ShardMachine extends StateMachineAdapter {
     voters = List.of();
     try {
       long index = snapshot.load().getLastIncludedIndex();
+      snapshotIndex = index;
       snapshotBytes =
           Disk.list(Path.of(snapshot.getPath())).stream()
               .mapToLong(file -> file.toFile().length())
