@@ -375,6 +375,7 @@ final class SeedLsmDefectsTest {
         keyspace.deleteRange(KeyRange.all());
         store.compact(keyspace);
         assertNull(keyspace.get(key(1)));
+        assertTrue(sstables(memory).containsAll(before), "files that are read stay");
         int count = 0;
         for (boolean valid = true; valid; valid = cursor.next()) {
           assertArrayEquals(b("then " + count), cursor.value());
@@ -382,7 +383,8 @@ final class SeedLsmDefectsTest {
         }
         assertEquals(300, count);
         assertArrayEquals(b("then 9"), keyspace.at(snapshot).get(key(9)));
-        assertTrue(sstables(memory).containsAll(before), "files that are read stay");
+        assertTrue(
+            sstables(memory).stream().noneMatch(before::contains), "the cursor has moved on");
       }
       store.compact(keyspace);
       store.flush();
