@@ -85,6 +85,8 @@
           <argLine>-ea -Xmx1g -Dvarve.invariants=true --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${varve.jit} ${varve.testArgs}</argLine>
           <!-- ClusterTest mostly waits for elections. -->
           <forkCount>${varve.forks}</forkCount>
+          <!-- StandaloneTest takes longest, and would otherwise run alone at the end. -->
+          <runOrder>reversealphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>
