@@ -56,7 +56,7 @@ final class LsmBacklog implements WriteThrottle.Backlog {
     int files = seen.files().levelZeroRuns();
     long bytes = 0;
     if (isTight() && !seen.sealed().isEmpty()) {
-      // The flush frees memory soon. A compaction frees little, and can take minutes.
+      // The flush frees memory soon. A compaction can take minutes, so it stops no write that fits.
       return 0;
     }
     if (!seen.sealed().isEmpty()) {
