@@ -122,6 +122,11 @@ final class S3BackupTest {
     }
   }
 
+  /// A listener gets no report within 100 ms of the previous one.
+  private static void outlastReportInterval() {
+    assertDoesNotThrow(() -> Thread.sleep(110));
+  }
+
   private int newest() {
     return restored(path(service.port(), Lease.TERM), new RestorePoint.Newest());
   }
@@ -189,6 +194,7 @@ final class S3BackupTest {
                   bucket.abortAll(prefix + "/");
                 }
               });
+          outlastReportInterval();
           return true;
         });
     assertTrue(left.get() < 0);
@@ -260,6 +266,7 @@ final class S3BackupTest {
                       () -> {}, CompletableFuture.delayedExecutor(1100, TimeUnit.MILLISECONDS))
                   .join();
             }
+            outlastReportInterval();
             return true;
           };
       store.backup(backups, new BackupOptions(true, true), slow);
