@@ -59,6 +59,7 @@ final class LsmCursor implements EngineCursor {
   }
 
   /// Keeps a state reachable until a move, which is evaluated after it, has returned.
+  @SuppressWarnings("ReachabilityFenceUsage") // A move that is bound to throw needs no memtable.
   private static boolean during(ReadState read, boolean moved) {
     Reference.reachabilityFence(read);
     return moved;
