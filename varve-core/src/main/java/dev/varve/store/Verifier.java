@@ -9,6 +9,7 @@ import dev.varve.format.FileKind;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreFileName;
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
@@ -377,11 +378,24 @@ final class Verifier {
     }
   }
 
+  /// Scans both in step. A lookup of each key would move every block through the copy's cache.
   private void compare(KeyspaceState keyspace, Engine copy, long sequence, MemoryBudget budget) {
     long count = 0;
-    try (EngineCursor cursor = keyspace.engine().cursor(KeyRange.all(), sequence)) {
-      for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
-        if (!Arrays.equals(cursor.value(), copy.get(cursor.key(), sequence))) {
+    long surplus = 0;
+    boolean ordered = copy.kind().isOrdered();
+    ByteSlice seen = new ByteSlice();
+    ByteSlice stored = new ByteSlice();
+    try (EngineCursor cursor = keyspace.engine().cursor(KeyRange.all(), sequence);
+        EngineCursor twin = copy.cursor(KeyRange.all(), sequence)) {
+      boolean more = twin.seekToFirst();
+      for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next(), more = twin.next()) {
+        boolean same =
+            more
+                && (ordered
+                    ? equal(cursor.borrowKey(seen), twin.borrowKey(stored))
+                        && equal(cursor.borrowValue(seen), twin.borrowValue(stored))
+                    : Arrays.equals(cursor.value(), copy.get(cursor.key(), sequence)));
+        if (!same) {
           problem(
               keyspace,
               "keyspace '" + keyspace.name() + "': an entry differs from what the files hold");
@@ -393,19 +407,16 @@ final class Verifier {
           report("compare " + keyspace.name(), "entries", count, copy.count());
         }
       }
+      for (; more; more = twin.next()) {
+        surplus++;
+      }
     } catch (StoreClosedException e) {
       if (!keyspace.isDropped()) {
         throw e;
       }
     }
     entries += count;
-    long found = 0;
-    try (EngineCursor cursor = copy.cursor(KeyRange.all(), sequence)) {
-      for (boolean valid = cursor.seekToFirst(); valid; valid = cursor.next()) {
-        found++;
-      }
-    }
-    if (count != found) {
+    if (surplus > 0) {
       problem(
           keyspace,
           "keyspace '"
@@ -413,7 +424,11 @@ final class Verifier {
               + "': readers see "
               + count
               + " entries, the files hold "
-              + found);
+              + (count + surplus));
     }
+  }
+
+  private static boolean equal(ByteSlice one, ByteSlice other) {
+    return one.compareTo(other.array(), other.offset(), other.length()) == 0;
   }
 }
