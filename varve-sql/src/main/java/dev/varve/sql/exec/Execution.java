@@ -268,10 +268,12 @@ final class Execution {
     Operator rows = builder.select(command.source(), command.outputs());
     root = rows;
     Runnable check = environment.workspace::checkCancelled;
+    ResultBuffers buffers = new ResultBuffers(environment);
     Source metered =
         () ->
-            WorkMeter.<@Nullable Batch>run(
-                Strict.check(environment.statement().isStrict(), check), rows::next);
+            buffers.hold(
+                WorkMeter.<@Nullable Batch>run(
+                    Strict.check(environment.statement().isStrict(), check), rows::next));
     return () -> {
       rows.open(Operator.ALL_ROWS);
       return new StreamResult(metered, -1, this::end);

@@ -193,6 +193,10 @@ public final class RowCursor implements AutoCloseable {
     return decoder().readStored(rows, into);
   }
 
+  long memoryBytes() {
+    return rows.memoryBytes() + (batches == null ? 0 : batches.batchBytes());
+  }
+
   private BatchDecoder decoder() {
     if (batches == null) {
       batches = new BatchDecoder(table, columns, context.tuning());

@@ -929,6 +929,15 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return cursor;
   }
 
+  /// Estimates the memory of the open scans' batches and segments.
+  public long scanBytes() {
+    long bytes = 0;
+    for (int i = 0; i < cursors.size(); i++) {
+      bytes += cursors.get(i).memoryBytes();
+    }
+    return bytes;
+  }
+
   void forget(RowCursor cursor) {
     cursors.remove(cursor);
   }

@@ -46,6 +46,11 @@ public record VirtualColumns(StatementContext context, Table table, Entries rows
   }
 
   @Override
+  public long memoryBytes() {
+    return rows.memoryBytes();
+  }
+
+  @Override
   public void close() {
     rows.close();
   }

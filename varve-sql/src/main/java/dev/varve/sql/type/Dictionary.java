@@ -33,6 +33,7 @@ public final class Dictionary {
   private final int[] offsets;
   private int @Nullable [] hashes;
   private int longest;
+  private long decodedBytes;
 
   /// Threads may race to create a string, which is harmless.
   private @Nullable Object @Nullable [] values;
@@ -83,6 +84,11 @@ public final class Dictionary {
     return size;
   }
 
+  /// Estimates the memory of the objects that [#get] has created.
+  public long decodedBytes() {
+    return decodedBytes;
+  }
+
   /// Returns an entry.
   public Object get(int code) {
     @Nullable Object[] known = values;
@@ -96,6 +102,7 @@ public final class Dictionary {
           ValueCodec.fromBytes(
               type, requireNonNull(utf8), offsets[code], offsets[code + 1] - offsets[code]);
       known[code] = value;
+      decodedBytes += 40L + offsets[code + 1] - offsets[code];
     }
     return value;
   }

@@ -22,13 +22,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs a long `INSERT` and large values through JDBC in a JVM with a 128 MB heap, which exits at
-/// the first `OutOfMemoryError`.
+/// Runs a long `INSERT`, large values and idle cursors through JDBC in a JVM with a 128 MB heap,
+/// which exits at the first `OutOfMemoryError`.
 @Tag("slow")
 public final class SmallHeapTest {
   @Test
   void large_statements_and_values_succeed_or_are_refused(@TempDir Path directory)
       throws Exception {
+    run(SmallHeapTest.class, directory);
+  }
+
+  @Test
+  void idle_cursors_are_rejected_before_they_exhaust_the_heap(@TempDir Path directory)
+      throws Exception {
+    run(IdleCursors.class, directory);
+  }
+
+  private static void run(Class<?> program, Path directory) throws Exception {
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -37,7 +47,7 @@ public final class SmallHeapTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                SmallHeapTest.class.getName(),
+                program.getName(),
                 directory.toString())
             .redirectErrorStream(true)
             .start();

@@ -37,6 +37,14 @@ final class ColumnReader {
     corrections = chunk.corrections == null ? null : chunk.corrections.reader();
   }
 
+  /// Estimates the memory of the chunk and its decoded texts, without the segment's header.
+  long memoryBytes(byte[] header) {
+    byte[] stored = chunk.values.bytes;
+    return chunk.memoryBytes(stored)
+        - (stored == header ? header.length : 0)
+        + (dictionary == null ? 0 : dictionary.decodedBytes());
+  }
+
   boolean isNull(int row) {
     return nulls != null && nulls.get(row) != 0;
   }

@@ -30,7 +30,7 @@ public final class IntegerList {
   private static final byte[] NO_BLOCKS = {};
 
   final int count;
-  private final byte[] bytes;
+  final byte[] bytes;
   private final long base;
 
   /// The factor of the items, or the step of a progression.

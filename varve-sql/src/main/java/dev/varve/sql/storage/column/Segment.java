@@ -69,6 +69,15 @@ public final class Segment implements SortedRows, WholeSegment {
     return header.bytes.length + header.outsideBytes;
   }
 
+  /// Estimates the memory of the columns that have been read. The cache may share some of it.
+  long memoryBytes() {
+    long bytes = header.bytes.length;
+    for (ColumnReader reader : readers) {
+      bytes += reader == null ? 0 : reader.memoryBytes(header.bytes);
+    }
+    return bytes;
+  }
+
   public SeriesKey first() {
     return header.first != null ? header.first : key(0);
   }

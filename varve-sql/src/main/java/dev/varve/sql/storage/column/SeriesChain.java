@@ -85,6 +85,11 @@ public final class SeriesChain implements ColumnScan.BySegment {
   }
 
   @Override
+  public long memoryBytes() {
+    return parts.isEmpty() ? 0 : parts.element().memoryBytes();
+  }
+
+  @Override
   public void close() {
     parts.forEach(SeriesEntries::close);
   }

@@ -336,6 +336,11 @@ public final class SeriesEntries implements ColumnScan.BySegment {
   }
 
   @Override
+  public long memoryBytes() {
+    return segment == null ? 0 : segment.memoryBytes();
+  }
+
+  @Override
   public void close() {
     loose.close();
     segments.close();

@@ -41,6 +41,11 @@ public final class SeriesMerge extends BandMerge implements ColumnScan {
   }
 
   @Override
+  public long memoryBytes() {
+    return bands.stream().mapToLong(SeriesEntries::memoryBytes).sum();
+  }
+
+  @Override
   public int readBatch(ColumnVector[] into, int max) {
     @Nullable Object[] row = new Object[columns.length];
     for (int i = 0; i < row.length; i++) {

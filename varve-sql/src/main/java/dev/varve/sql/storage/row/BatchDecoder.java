@@ -56,6 +56,8 @@ public final class BatchDecoder {
   /// The rows that the last [#read] has examined, including those that the sieve has rejected.
   private int examined;
 
+  private int batchBytes;
+
   public BatchDecoder(Table table, int[] columns, Tuning tuning) {
     this.table = table;
     this.columns = columns;
@@ -108,7 +110,13 @@ public final class BatchDecoder {
         grow(4 * count);
       }
     }
+    batchBytes = (int) Math.min(size, BATCH_BYTES);
     return total;
+  }
+
+  /// Returns the stored size of the last batch, without the excess of a large last row.
+  public int batchBytes() {
+    return batchBytes;
   }
 
   private void grow(int rows) {

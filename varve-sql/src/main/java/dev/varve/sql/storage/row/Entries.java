@@ -43,6 +43,11 @@ public interface Entries extends AutoCloseable {
     return -1;
   }
 
+  /// Estimates the memory of what the stream has read ahead.
+  default long memoryBytes() {
+    return 0;
+  }
+
   @Override
   void close();
 

@@ -49,6 +49,11 @@ public final class SortedFetch implements Entries {
   }
 
   @Override
+  public long memoryBytes() {
+    return descending.size() * (24L + key.length);
+  }
+
+  @Override
   public void close() {
     found.close();
   }
