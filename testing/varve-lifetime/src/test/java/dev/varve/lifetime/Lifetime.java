@@ -12,6 +12,7 @@ import dev.varve.lifetime.site.Base;
 import dev.varve.lifetime.site.Daemon;
 import dev.varve.lifetime.site.Site;
 import dev.varve.lifetime.site.Sql;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -124,6 +125,7 @@ public final class Lifetime {
 
   private void live() throws Exception {
     Thread watcher = spawn("the watcher", this::watch);
+    Thread probe = spawn("the disk probe", this::probeDisk);
     Thread faults = spawn("a fault", this::injectFaults);
     maintain();
     faults.join();
@@ -139,6 +141,7 @@ public final class Lifetime {
             }));
     finished = true;
     watcher.join();
+    probe.join();
     journal.say(
         "the documents have %.1f times the heap"
             .formatted(traffic.documents.bytes() / (plan.heap() * 1048576.0)));
@@ -192,6 +195,23 @@ public final class Lifetime {
         base.nodes.getFirst().daemon().dumpThreads();
       }
       Thread.sleep(100);
+    }
+  }
+
+  /// Times small synced writes, which tell a stall of the disk from one of the server.
+  private void probeDisk() throws Exception {
+    try (RandomAccessFile file =
+        new RandomAccessFile(site.directory.resolve("probe").toFile(), "rwd")) {
+      for (byte[] page = new byte[4096]; !finished; Thread.sleep(100)) {
+        double began = journal.now();
+        file.seek(0);
+        file.write(page);
+        double seconds = journal.now() - began;
+        journal.sample(Measure.LATENCY, "disk", seconds * 1e3);
+        if (seconds > 0.3) {
+          journal.say("the disk took %.1f s for a sync".formatted(seconds));
+        }
+      }
     }
   }
 
