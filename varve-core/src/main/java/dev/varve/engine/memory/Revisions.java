@@ -112,7 +112,7 @@ final class Revisions {
     return !held.isEmpty() || !swept.isEmpty();
   }
 
-  /// Gives back what nobody needs, as far as about `changes` steps go.
+  /// Releases the revisions that no snapshot can read, in about `changes` steps at most.
   void reclaim(int changes) {
     freshBytes = 0;
     long visible = visibility.visibleThrough();
