@@ -35,7 +35,10 @@ public final class SeaweedFs implements AutoCloseable {
                 "-s3.port.iceberg=0",
                 "-master.peers=none",
                 "-master.telemetry=false",
-                "-volume.max=100",
+                // A vacuum rewrites and deletes a whole volume, which stalls the disk if that is
+                // large.
+                "-master.volumeSizeLimitMB=128",
+                "-volume.max=2000",
                 "-s3.localSocket=" + directory.resolve("s3"),
                 "-filer.localSocket=" + directory.resolve("filer")));
     int last = new Random().nextInt(11_000, 12_000);

@@ -126,6 +126,7 @@ public final class Lifetime {
   private void live() throws Exception {
     Thread watcher = spawn("the watcher", this::watch);
     Thread probe = spawn("the disk probe", this::probeDisk);
+    Thread writeBack = spawn("the write-back", this::writeBackObjects);
     Thread faults = spawn("a fault", this::injectFaults);
     maintain();
     faults.join();
@@ -142,6 +143,7 @@ public final class Lifetime {
     finished = true;
     watcher.join();
     probe.join();
+    writeBack.join();
     journal.say(
         "the documents have %.1f times the heap"
             .formatted(traffic.documents.bytes() / (plan.heap() * 1048576.0)));
@@ -212,6 +214,14 @@ public final class Lifetime {
           journal.say("the disk took %.1f s for a sync".formatted(seconds));
         }
       }
+    }
+  }
+
+  /// Object storage stands for another machine, but shares the disk. It leaves gigabytes unsynced,
+  /// and writing those at once would delay the server's syncs by seconds.
+  private void writeBackObjects() throws Exception {
+    for (; !finished; Thread.sleep(100)) {
+      site.syncObjects();
     }
   }
 

@@ -2,12 +2,16 @@ package dev.varve.lifetime.site;
 
 import dev.varve.lifetime.report.Journal;
 import dev.varve.s3.SeaweedFs;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -21,6 +25,7 @@ public final class Site implements AutoCloseable {
   public final Path directory;
   final List<Daemon> daemons = new CopyOnWriteArrayList<>();
   private final SeaweedFs storage;
+  private final Map<File, Long> syncedBytes = new HashMap<>();
   private final boolean favoursBase;
   private final AtomicInteger lastPort = new AtomicInteger(new Random().nextInt(13_000, 15_000));
 
@@ -106,6 +111,21 @@ public final class Site implements AutoCloseable {
       }
     }
     throw new AssertionError("waited ten minutes for " + what + "; " + last);
+  }
+
+  /// Syncs those files of the object storage whose size has changed by a mebibyte.
+  public void syncObjects() throws IOException {
+    for (File file : directory.resolve("objects").toFile().listFiles()) {
+      long bytes = file.length();
+      if (Math.abs(bytes - syncedBytes.getOrDefault(file, 0L)) >= 1 << 20) {
+        syncedBytes.put(file, bytes);
+        try (FileChannel channel = FileChannel.open(file.toPath())) {
+          channel.force(false);
+        } catch (NoSuchFileException _) {
+          // A vacuum has just renamed it.
+        }
+      }
+    }
   }
 
   /// Records the resources of all processes, and reports those that have ended by themselves.
