@@ -443,6 +443,7 @@ class LargeTransactionTest {
       for (String name : disk.list(copy)) {
         disk.delete(copy.resolve(name));
       }
+      disk.syncDirectory(copy); // Until then, the files stay in memory for a simulated crash.
     }
     assertEquals(List.of(before, after), states.stream().distinct().toList());
     assertEquals(states.indexOf(after) - 1, states.lastIndexOf(before));
