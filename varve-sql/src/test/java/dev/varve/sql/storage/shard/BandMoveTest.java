@@ -359,6 +359,7 @@ class BandMoveTest {
           for (int left = Samples.size(12, 200); left > 0; left--) {
             boolean whole = random.nextBoolean();
             shards.move(whole ? FIRST : SLOT, whole ? LAST : SLOT, random.nextInt(3));
+            shards.releaseRuns();
           }
         });
     check();

@@ -297,6 +297,15 @@ public final class TestShards implements AutoCloseable {
     leader.host.store.awaitCommitLock();
   }
 
+  /// Frees the entries of the stored runs, once their intents have been applied.
+  void releaseRuns() {
+    int named = storedRuns.size();
+    IntStream.range(1, stores.size()).forEach(this::awaitIntents);
+    synchronized (storedRuns) {
+      storedRuns.subList(0, named).replaceAll(_ -> List.of());
+    }
+  }
+
   int intents(int shard) {
     return StoredIntent.readAll(leaders.get(shard)).size();
   }
