@@ -65,14 +65,25 @@ final class DeparserTest {
     }
     compared++;
     rows(session, "SET search_path = ''");
-    List<String> expected = rows(session, "SELECT * FROM " + view);
+    List<String> expected = rowsWithoutEffects(session, "SELECT * FROM " + view);
     String definition = rows(session, "SELECT pg_get_viewdef('" + view + "'::regclass)").getFirst();
-    List<String> actual = rows(session, definition);
+    List<String> actual = rowsWithoutEffects(session, definition);
     if (!expected.equals(actual)) {
       failures.add(query + "\n" + definition + "\n" + expected + "\n" + actual);
     }
     rows(session, "SET search_path = " + (path.isEmpty() ? "''" : path));
     rows(session, "DROP VIEW " + view);
+  }
+
+  /// A query can call a function that writes.
+  private static List<String> rowsWithoutEffects(Session session, String query) {
+    boolean inTransaction = rows(session, "SAVEPOINT compared").isEmpty();
+    if (!inTransaction) {
+      assertEquals(List.of(), rows(session, "BEGIN"));
+    }
+    List<String> rows = rows(session, query);
+    assertEquals(List.of(), rows(session, inTransaction ? "ROLLBACK TO compared" : "ROLLBACK"));
+    return rows;
   }
 
   /// Returns the sorted rows, or the code of an error.
