@@ -118,7 +118,19 @@ class LayerCrashTest {
 
   static LongStream seeds() {
     long first = Long.getLong("varve.seed", 1);
-    return LongStream.range(first, first + Samples.size(1, 4));
+    return LongStream.range(first, first + Samples.size(1, 2));
+  }
+
+  static LongStream furtherSeeds() {
+    return seeds().map(seed -> seed + 2);
+  }
+
+  /// A seed takes ten minutes in the soak profile, so these have a part of their own.
+  @ParameterizedTest
+  @MethodSource("furtherSeeds")
+  @Tag("soak")
+  void further_seeds_keep_them_in_step(long seed) {
+    power_cuts_keep_every_layer_and_the_base_in_step_with_the_rows(seed);
   }
 
   @ParameterizedTest
