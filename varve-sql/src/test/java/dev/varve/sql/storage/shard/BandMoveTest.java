@@ -359,7 +359,10 @@ class BandMoveTest {
           for (int left = Samples.size(12, 200); left > 0; left--) {
             boolean whole = random.nextBoolean();
             shards.move(whole ? FIRST : SLOT, whole ? LAST : SLOT, random.nextInt(3));
-            shards.releaseRuns();
+            // Releasing waits for intents, which keeps them from overlapping the next move.
+            if (shards.storedRuns.stream().mapToInt(List::size).sum() > 200_000) {
+              shards.releaseRuns();
+            }
           }
         });
     check();
