@@ -24,6 +24,7 @@ import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.txn.TransactionIds;
+import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Strict;
@@ -785,11 +786,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether [#seal] has work to do.
   public boolean needsSeal() {
-    return (sink != null && sink.needsRuns()) || participants.any(Participant::needsSeal);
+    return (sink != null && sink.needsRuns())
+        || participants.any(Participant::needsSeal)
+        || isStaged();
   }
 
-  /// Writes the bulk inserts as the commit would, so that other shards need not hold their commit
-  /// locks meanwhile. Only the commit or a rollback of the whole transaction may follow.
+  /// Writes the bulk inserts and applies earlier staged commits as the commit would, so that no
+  /// other commit waits meanwhile. Only the commit or a rollback of the whole transaction may
+  /// follow.
   public void seal() {
     runDeferred();
     boolean working = interrupts.setWorking(true);
@@ -807,6 +811,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
           sink.stage(spill(), rejected, readers > 0);
         }
       }
+      writeSets().stream()
+          .filter(WriteSet::hasStagedWrites)
+          .forEach(set -> store.staged.applyPending(set.space.space, interrupts));
     } finally {
       interrupts.setWorking(working);
     }

@@ -33,6 +33,8 @@ final class BandCopy {
   private long rows;
   private long bytes;
   private long reportedBytes;
+  private boolean sealed;
+  private boolean failed;
 
   /// @param held all slots of the source
   /// @param pause runs between statements while writers continue, with the bytes since its last
@@ -45,8 +47,24 @@ final class BandCopy {
     vacated = Bands.touching(move.slots()) & ~Bands.touching(held);
   }
 
-  /// Copies until few changes are left.
-  void approach() {
+  /// Copies until few changes are left. Returns whether there were more than a few.
+  boolean approach() {
+    failed = true;
+    if (sealed) {
+      // Another transaction may have left staged writes, which the commit would have to apply.
+      transaction.run(0, this::seal);
+    }
+    boolean many = copyRounds();
+    failed = false;
+    return many;
+  }
+
+  /// Returns whether [#approach] has thrown. Pages may then be lost, so the move must not continue.
+  boolean hasFailed() {
+    return failed;
+  }
+
+  private boolean copyRounds() {
     for (long before = Long.MAX_VALUE; ; ) {
       long rowsBefore = rows;
       long bytesBefore = bytes;
@@ -55,12 +73,13 @@ final class BandCopy {
       }
       if (rows - rowsBefore <= BandConversion.LAST_ROUND_ROWS
           && bytes - bytesBefore <= RemoteRows.MESSAGE_BYTES) {
-        return;
+        return before != Long.MAX_VALUE;
       }
       report();
       transaction.run(0, this::seal);
+      sealed = true;
       if (!BandConversion.gains(before, bytes - bytesBefore)) {
-        return;
+        return true;
       }
       before = bytes - bytesBefore;
     }

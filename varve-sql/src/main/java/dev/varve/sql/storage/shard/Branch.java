@@ -340,6 +340,7 @@ final class Branch {
       }
       case ShardMessage.SEAL -> {
         keepResults();
+        catchUp();
         transaction.seal();
       }
       case ShardMessage.VALIDATE -> {

@@ -40,6 +40,9 @@ public final class RowMigration {
   /// A step waits for open transactions this many times as long as its copy has taken.
   private static final int PATIENCE = 10;
 
+  /// Writers that always leave many changes to copy must wait in the end.
+  private static final int WRITER_WAITS_MAX = 3;
+
   /// Sets the speed of a copy for which no writer waits.
   public interface Pacer {
     /// Rests after some bytes, but only while `mayRest` holds. Returns false to abandon the step.
@@ -238,7 +241,7 @@ public final class RowMigration {
   private SlotMove.Amount copyAndLock(SqlTransaction transaction, SlotMove move, BandCopy copy) {
     LeaderBranches branches = LeaderBranches.of(transaction);
     long began = System.nanoTime();
-    copy.approach();
+    var _ = copy.approach();
     long patience = hasBands() ? PATIENCE * (System.nanoTime() - began) : 0;
     while (true) {
       SlotMove.Amount moved = SlotMove.Amount.NONE;
@@ -251,13 +254,18 @@ public final class RowMigration {
           coordinator.link.reached("sql-copied");
         }
         if (hasBands()) {
-          branches.awaitWriters(move.slots());
+          // The transactions that it waits for can commit any amount of changes.
+          int waits = 0;
+          do {
+            branches.awaitWriters(move.slots());
+          } while (copy.approach() && ++waits < WRITER_WAITS_MAX);
         }
         branches.lockSlots(move.slots(), true);
         return moved;
       } catch (SqlException e) {
         if (e.state() != SqlState.LOCK_NOT_AVAILABLE
             || moved.rows() > 0
+            || copy.hasFailed()
             || System.nanoTime() - began > patience) {
           throw e;
         }
@@ -266,7 +274,7 @@ public final class RowMigration {
       branches.unlockSlots();
       coordinator.store.lockWaits.released(transaction.session());
       pause(transaction, 0);
-      copy.approach();
+      var _ = copy.approach();
     }
   }
 

@@ -271,6 +271,62 @@ class BandMoveTest {
     check();
   }
 
+  @ParameterizedTest
+  @MethodSource("layouts")
+  void the_changes_of_an_awaited_transaction_are_copied_before_the_lock(String layout) {
+    create(layout, 300);
+    run(
+        session,
+        "CREATE TABLE u WITH (distribute_by = robot, engine = columnar) AS SELECT 1 robot");
+    Session backfill = shards.session();
+    backfill.begin();
+    both(backfill, "UPDATE # SET n = n + 1");
+    RowMigration migration = migration(2);
+    CompletableFuture<Void> commit =
+        start(
+            () -> {
+              while (!String.valueOf(migration.waitsFor()).contains("pid")) {
+                LockSupport.parkNanos(1_000_000);
+              }
+              backfill.commit();
+            });
+    // The pacer gets the bytes for which no writer waits, and a step returns the others.
+    long locked = 0;
+    for (long bytes = 0; bytes >= 0; locked += Math.max(0, bytes)) {
+      try {
+        bytes = migration.step((_, _) -> true);
+      } catch (SqlException e) {
+        assertEquals("55P03", e.code());
+        bytes = 0;
+      }
+    }
+    commit.join();
+    assertTrue(locked < 100, "writers waited for " + locked + " bytes");
+    assertEquals(1, number(session, "SELECT count(*) FROM u"));
+    check();
+  }
+
+  @Test
+  void rows_of_a_column_table_arrive_before_and_after_the_last_copies() {
+    create(KEYED, 300);
+    run(
+        session,
+        "CREATE TABLE u (robot int, n int) WITH (engine = columnar) DISTRIBUTE BY (robot)");
+    String load = "INSERT INTO u SELECT 1, g FROM generate_series(1, 500) g";
+    run(session, load);
+    AtomicInteger steps =
+        beforeLock(
+            () -> {
+              run(session, load);
+              both(session, "UPDATE # SET n = n + 1");
+            });
+    shards.move(FIRST, LAST, 2);
+    assertTrue(steps.get() > 0);
+    assertEquals(500 * 501, number(session, "SELECT sum(n) FROM u"));
+    assertEquals(900 + 1000, shards.rows(2));
+    check();
+  }
+
   @Test
   void a_copy_gives_way_to_a_schema_change_and_to_a_cancellation() {
     create(KEYED, 100);
