@@ -3,9 +3,14 @@ package dev.varve.s3;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -13,9 +18,11 @@ import java.util.Random;
 /// A SeaweedFS server on loopback, with the bucket `test`.
 public final class SeaweedFs implements AutoCloseable {
   private final Process process;
-  private final int port;
+  private final Map<String, Integer> ports = new HashMap<>();
+  private final HttpClient http = HttpClient.newHttpClient();
 
-  public SeaweedFs(Path directory) throws IOException, InterruptedException {
+  /// @param options further options of `weed server`
+  public SeaweedFs(Path directory, String... options) throws IOException, InterruptedException {
     Path users =
         Files.writeString(
             directory.resolve("users.json"),
@@ -41,14 +48,15 @@ public final class SeaweedFs implements AutoCloseable {
                 "-volume.max=2000",
                 "-s3.localSocket=" + directory.resolve("s3"),
                 "-filer.localSocket=" + directory.resolve("filer")));
+    command.addAll(List.of(options));
     int last = new Random().nextInt(11_000, 12_000);
     for (String part : List.of("master", "volume", "filer", "s3")) {
       do {
         last++;
       } while (!isFree(last) || !isFree(last + 10_000));
       command.add("-" + part + ".port=" + last);
+      ports.put(part, last);
     }
-    port = last;
     Path log = directory.resolve("log");
     process =
         new ProcessBuilder(command)
@@ -58,7 +66,7 @@ public final class SeaweedFs implements AutoCloseable {
             .start();
     for (int attempt = 0; ; attempt++) {
       try {
-        bucket(port).send("", client -> client.createBucket(to -> to.bucket("test")));
+        bucket(port()).send("", client -> client.createBucket(to -> to.bucket("test")));
         return;
       } catch (IOException e) {
         if (attempt > 30 || !process.isAlive()) {
@@ -79,7 +87,14 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   public int port() {
-    return port;
+    return ports.get("s3");
+  }
+
+  /// Starts to free the space of deleted objects, which otherwise happens every quarter of an hour.
+  public void startVacuum() {
+    URI uri = URI.create("http://127.0.0.1:" + ports.get("master") + "/vol/vacuum");
+    var _ =
+        http.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.discarding());
   }
 
   /// Returns the variables for the server, or a proxy of it, on a port.
@@ -102,6 +117,7 @@ public final class SeaweedFs implements AutoCloseable {
 
   @Override
   public void close() {
+    http.shutdownNow();
     process.destroyForcibly().onExit().join();
   }
 }

@@ -192,6 +192,10 @@ public final class Lifetime {
         site.sample();
         journal.sample(Measure.DISK, Verdict.DATA, traffic.documents.bytes() / 1e6);
       }
+      // Three nodes leave little disk space for backups that are already pruned.
+      if (plan.cluster() && tick % 1200 == 0) {
+        site.vacuumObjects();
+      }
       if (!plan.cluster() && journal.now() > lastDump + 5 && traffic.isStalling()) {
         lastDump = journal.now();
         base.nodes.getFirst().daemon().dumpThreads();

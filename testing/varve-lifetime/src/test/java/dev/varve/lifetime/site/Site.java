@@ -38,7 +38,11 @@ public final class Site implements AutoCloseable {
     run(
         new ProcessBuilder(
             "tar", "-xzf", archive.toString(), "-C", unpacked.toString(), "--strip-components=1"));
-    storage = new SeaweedFs(Files.createDirectories(directory.resolve("objects")));
+    // A vacuum takes ten seconds for each batch of volumes, and large batches occupy the disk.
+    storage =
+        new SeaweedFs(
+            Files.createDirectories(directory.resolve("objects")),
+            "-master.maxParallelVacuumPerServer=" + (favoursBase ? 1 : 16));
   }
 
   /// Returns a free port below the ephemeral range, so that no client takes it during a restart.
@@ -126,6 +130,11 @@ public final class Site implements AutoCloseable {
         }
       }
     }
+  }
+
+  /// Starts to free the space of the backups that have been pruned.
+  public void vacuumObjects() {
+    storage.startVacuum();
   }
 
   /// Records the resources of all processes, and reports those that have ended by themselves.
