@@ -9,6 +9,10 @@ import java.util.Map;
 
 /// A second server that follows the shop's tables through logical replication.
 public final class Subscriber {
+  /// A young collection leaves the garbage of earlier backfills, which would look like a leak.
+  private static final String FULL_COLLECTIONS =
+      "-XX:G1PeriodicGCInterval=10000 -XX:-G1PeriodicGCInvokesConcurrent";
+
   private final Base server;
 
   public Subscriber(Site site, Base base) throws Exception {
@@ -20,7 +24,8 @@ public final class Subscriber {
                     site,
                     site.directory.resolve("subscriber"),
                     Daemon.Role.REMOTE,
-                    "-Xms64m -Xmx64m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1")),
+                    "-Xms64m -Xmx64m -XX:+AlwaysPreTouch -XX:TieredStopAtLevel=1 "
+                        + FULL_COLLECTIONS)),
             false,
             "--set store.memory=16MiB");
     server.open();
