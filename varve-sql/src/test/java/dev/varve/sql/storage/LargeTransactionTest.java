@@ -363,7 +363,7 @@ class LargeTransactionTest {
   @Test
   @Tag("slow")
   void a_power_cut_after_any_batch_keeps_all_or_nothing() {
-    List<MemoryFileSystem> images = new ArrayList<>();
+    List<CompletableFuture<String>> recoveries = new ArrayList<>();
     Random random = new Random(3);
     List<CrashImage.Mode> modes = List.of(CrashImage.Mode.values());
     String before = both(STATE);
@@ -371,9 +371,12 @@ class LargeTransactionTest {
         () -> {
           watched.store.sync();
           if (random.nextInt(Samples.size(5, 1)) == 0) {
-            images.add(
+            MemoryFileSystem image =
                 disk.crash(
-                    new CrashImage(random.nextLong(), modes.get(random.nextInt(modes.size())))));
+                    new CrashImage(random.nextLong(), modes.get(random.nextInt(modes.size()))));
+            // The images do not fit in the heap together. The future keeps a failed assertion away
+            // from the commit's error handling.
+            recoveries.add(CompletableFuture.supplyAsync(() -> recover(image), Runnable::run));
           }
         };
     both("BEGIN");
@@ -385,24 +388,28 @@ class LargeTransactionTest {
     both("COMMIT");
     watched.afterCommit = () -> {};
     String after = both(STATE);
-    List<String> states = new ArrayList<>();
-    for (MemoryFileSystem image : images) {
-      try (Database reader =
-          Database.owning(Varve.builder(Path.of("db")).fileSystem(image).readOnly().open())) {
-        states.add(run(reader.session(), STATE));
-      }
-      Watched again = new Watched(image);
-      try (Store _ = again.store;
-          Database recovered = Database.through(again)) {
-        while (again.stagedEntries() > 0) {
-          Thread.onSpinWait();
-        }
-        assertEquals(states.getLast(), run(recovered.session(), STATE));
-        assertEquals(List.of(), recovered.verify().problems());
-      }
-    }
+    List<String> states = recoveries.stream().map(CompletableFuture::join).toList();
     assertEquals(List.of(before, after), states.stream().distinct().toList());
     assertEquals(states.indexOf(after) - 1, states.lastIndexOf(before));
+  }
+
+  /// Returns the state of a disk after a power cut, which a reader and a writer must agree on.
+  private static String recover(MemoryFileSystem image) {
+    String state;
+    try (Database reader =
+        Database.owning(Varve.builder(Path.of("db")).fileSystem(image).readOnly().open())) {
+      state = run(reader.session(), STATE);
+    }
+    Watched again = new Watched(image);
+    try (Store _ = again.store;
+        Database recovered = Database.through(again)) {
+      while (again.stagedEntries() > 0) {
+        Thread.onSpinWait();
+      }
+      assertEquals(state, run(recovered.session(), STATE));
+      assertEquals(List.of(), recovered.verify().problems());
+    }
+    return state;
   }
 
   @Test
