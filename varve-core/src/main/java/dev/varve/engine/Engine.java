@@ -174,7 +174,7 @@ public interface Engine extends AutoCloseable {
   /// @throws dev.varve.kv.StoreIoException if an I/O error occurs
   default void awaitRoom(long bytes, boolean mayRefuse) {}
 
-  /// Throws if [#awaitRoom] would reject a commit, but never waits.
+  /// Throws if [#awaitRoom] would reject a commit. It waits only after a flush has failed.
   default void requireFlushable() {}
 
   /// Starts writing files for an ingest. Returns null if the engine does not support ingestion.

@@ -171,34 +171,38 @@ public final class WriteThrottle {
 
   /// Like [Engine#requireFlushable].
   public void requireFlushable() {
-    Exception why = backlog.failure();
-    if (why != null && backlog.share() == 0) {
+    if (backlog.failure() != null && backlog.share() == 0) {
       backlog.request();
-      stalls.refused();
-      throw refused(why);
+      awaitNotFull(true);
     }
   }
 
+  /// Space may have returned since a flush last failed, so a lack of it rejects a write only if a
+  /// flush that began during the wait fails too.
   private void awaitNotFull(boolean mayRefuse) {
     long begun = context.clock().nanos();
     long nap = FULL_SLEEP_NANOS_MIN;
+    Exception why = backlog.failure();
+    int newFailures = 0;
     // A busy machine wakes a thread late, so the clock counts; a clock that stands still does not.
     for (long waited = 0;
         Math.max(waited, context.clock().nanos() - begun) < FULL_WAIT_NANOS_MAX;
         waited += nap) {
-      Exception why = backlog.failure();
-      if (why != null) {
-        if (mayRefuse) {
-          stalls.refused();
-          throw refused(why);
-        }
+      if (why != null && !mayRefuse) {
         return;
+      }
+      // The first new failure may be that of a flush that began before the space returned.
+      if (why != null && (newFailures > 1 || !(why instanceof NoSpaceException))) {
+        throw refused(why);
       }
       nap = Math.min(2 * nap, FULL_SLEEP_NANOS_MAX);
       Nap.of(this, nap);
       if (backlog.share() > 0) {
         return;
       }
+      Exception latest = backlog.failure();
+      newFailures += latest != null && !latest.equals(why) ? 1 : 0;
+      why = latest;
       // The flush that was under way may not have been enough.
       backlog.request();
     }
@@ -227,6 +231,7 @@ public final class WriteThrottle {
   }
 
   private VarveException refused(Exception why) {
+    stalls.refused();
     String what =
         "keyspace '"
             + context.name()

@@ -1,5 +1,8 @@
 package dev.varve.store;
 
+import static dev.varve.fs.FileOperation.Kind.PREALLOCATE;
+import static dev.varve.fs.FileOperation.Kind.RENAME;
+import static dev.varve.fs.FileOperation.Kind.WRITE;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,6 +14,7 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FaultRule;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.ByteSize;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
@@ -19,10 +23,15 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.kv.WriteBatch;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(60)
 final class ThrottlingTest {
@@ -120,5 +129,74 @@ final class ThrottlingTest {
             });
     assertTrue(rejection.getMessage().contains("cannot be flushed"), rejection.getMessage());
     files.heal();
+  }
+
+  /// Writes until the backlog of flushes that find no space rejects a write.
+  private static void fill(FaultFileSystem files, Runnable write) {
+    files.with(
+        FaultRule.when(FaultRule.path(".*\\.(sst|heap).*").and(FaultRule.kind(WRITE, PREALLOCATE)))
+            .then(new Fault.Refused(Fault.Errno.ENOSPC)));
+    DiskFullException rejection =
+        assertThrows(
+            DiskFullException.class,
+            () -> {
+              for (int i = 0; i < 1000; i++) {
+                write.run();
+              }
+            });
+    assertTrue(rejection.getMessage().contains("cannot be flushed"), rejection.getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LSM, false", "LSM, true", "BTREE, false", "BTREE, true"})
+  @Tag("slow")
+  void the_first_write_after_space_returns_succeeds(EngineKind engine, boolean deferred) {
+    FaultFileSystem files = new FaultFileSystem(new MemoryFileSystem());
+    store = StoreFixture.openThreaded(files, OPTIONS);
+    Keyspace keyspace =
+        store.keyspace("k", engine == EngineKind.LSM ? LSM : KeyspaceOptions.of(engine));
+    int[] next = {0};
+    Runnable write =
+        () -> {
+          WriteBatch batch = deferred ? new WriteBatch().deferThrottling() : new WriteBatch();
+          for (int i = 0; i < 100; i++) {
+            batch.put(keyspace, ByteBuffer.allocate(4).putInt(next[0]++).array(), new byte[1000]);
+          }
+          store.write(batch);
+          store.throttle(batch);
+        };
+    for (int round = 0; round < 3; round++) {
+      fill(files, write);
+      files.heal();
+      assertDoesNotThrow(write::run);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void a_flush_that_advances_again_rejects_no_write() {
+    AtomicInteger finished = new AtomicInteger();
+    FaultFileSystem files =
+        new FaultFileSystem(
+            new FaultFileSystem(
+                new MemoryFileSystem(),
+                operation -> {
+                  if (operation.kind() == RENAME
+                      && operation.path().toString().contains(".sst")
+                      && finished.incrementAndGet() == 2) {
+                    paused.complete(null);
+                    resumed.join();
+                  }
+                }));
+    store = StoreFixture.openThreaded(files, OPTIONS);
+    Keyspace keyspace = store.keyspace("k", LSM);
+    fill(files, () -> store.write(batch(keyspace)));
+    // Deletes are not rejected, and keep the backlog full after the first flush.
+    for (int i = 0; i < 1000; i++) {
+      keyspace.delete(ByteBuffer.allocate(1000).putInt(i).array());
+    }
+    files.heal();
+    paused.join();
+    assertDoesNotThrow(() -> store.write(batch(keyspace)));
   }
 }

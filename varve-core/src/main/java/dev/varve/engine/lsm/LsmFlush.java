@@ -57,7 +57,7 @@ final class LsmFlush {
   /** Whether the background is to seal the active memtable first. */
   private volatile boolean sealRequested;
 
-  /** Why the last flush in the background failed. */
+  /** Why the last flush in the background failed, unless one has succeeded since. */
   private volatile @Nullable Exception failure;
 
   private final LongAdder flushes = new LongAdder();
@@ -158,6 +158,7 @@ final class LsmFlush {
     flushing.lock();
     try {
       while (step(sequence, listener)) {
+        failure = null;
         // Not once nothing is left: where writers are ahead, something always is.
         compaction.wake();
         compaction.filesChanged();
