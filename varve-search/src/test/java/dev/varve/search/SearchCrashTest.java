@@ -16,6 +16,11 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +36,12 @@ class SearchCrashTest {
           "SELECT optimize_index('near')",
           "DROP INDEX words, near");
 
-  private record Cut(MemoryFileSystem files, int acknowledged, int started, String label) {}
+  private record Cut(Future<String> state, int acknowledged, int started, String label) {}
+
+  private final ExecutorService recovery = Executors.newSingleThreadExecutor();
+
+  /// One statement can leave more images than the heap holds, so only this many wait for recovery.
+  private final Semaphore images = new Semaphore(32);
 
   private final Queue<Cut> cuts = new ConcurrentLinkedQueue<>();
   private final List<String> states = new CopyOnWriteArrayList<>();
@@ -63,17 +73,18 @@ class SearchCrashTest {
     Random random = new Random(seed);
     Random faults = new Random(~seed);
     AtomicInteger operations = new AtomicInteger();
-    try (Sql sql =
-        open(
-            new FaultFileSystem(
-                disk,
-                operation -> {
-                  if (operation.kind().changes()
-                      && !states.isEmpty()
-                      && operations.incrementAndGet() % oneIn == 0) {
-                    cut(disk, faults, "seed " + seed + " at " + operation);
-                  }
-                }))) {
+    try (recovery;
+        Sql sql =
+            open(
+                new FaultFileSystem(
+                    disk,
+                    operation -> {
+                      if (operation.kind().changes()
+                          && !states.isEmpty()
+                          && operations.incrementAndGet() % oneIn == 0) {
+                        cut(disk, faults, "seed " + seed + " at " + operation);
+                      }
+                    }))) {
       Notes.create(sql);
       Notes.insert(sql, 100);
       states.add(dump(sql));
@@ -87,36 +98,50 @@ class SearchCrashTest {
         if (step % 10 == 9) {
           sql.database().store().flush();
         }
-        recoverAll();
+        checkAll();
       }
     }
-    recoverAll();
+    checkAll();
     assertTrue(operations.get() > 5 * oneIn, "too few power cuts");
   }
 
   private void cut(MemoryFileSystem disk, Random random, String label) {
     CrashImage.Mode[] modes = CrashImage.Mode.values();
     CrashImage image = new CrashImage(random.nextLong(), modes[random.nextInt(modes.length)]);
+    images.acquireUninterruptibly();
     int acknowledged = states.size() - 1;
-    cuts.add(new Cut(disk.crash(image), acknowledged, states.size(), image + ", " + label));
+    MemoryFileSystem files = disk.crash(image);
+    int started = states.size();
+    Future<String> state =
+        recovery.submit(
+            () -> {
+              try {
+                return recover(files);
+              } finally {
+                images.release();
+              }
+            });
+    cuts.add(new Cut(state, acknowledged, started, image + ", " + label));
   }
 
-  private void recoverAll() {
+  private void checkAll() {
     for (Cut cut = cuts.poll(); cut != null; cut = cuts.poll()) {
       try {
-        recover(cut);
-      } catch (RuntimeException | AssertionError e) {
+        String state = cut.state().get();
+        assertTrue(
+            states
+                .subList(cut.acknowledged(), Math.min(cut.started() + 1, states.size()))
+                .contains(state));
+      } catch (ExecutionException | InterruptedException | AssertionError e) {
         throw new AssertionError(cut.label(), e);
       }
     }
   }
 
-  private void recover(Cut cut) {
-    try (Sql sql = open(cut.files())) {
-      assertTrue(
-          states
-              .subList(cut.acknowledged(), Math.min(cut.started() + 1, states.size()))
-              .contains(dump(sql)));
+  /// Checks the indexes of an image, and returns the rows that it held.
+  private static String recover(MemoryFileSystem files) {
+    try (Sql sql = open(files)) {
+      String state = dump(sql);
       Notes.compare(sql);
       sql.verify();
       List.of(Notes.TEXT, Notes.VECTORS).forEach(sql::run);
@@ -129,6 +154,7 @@ class SearchCrashTest {
             sql.stored().count(sql.keys(index, 2)));
       }
       sql.verify();
+      return state;
     }
   }
 
