@@ -61,6 +61,11 @@ class LiveMigrationTest {
             "load",
             "#!lua name=lib\n"
                 + "redis.register_function('f', function() return redis.call('incr', 'n') end)");
+        // A write before the first replica attaches has offset 0, for which WAIT also counts
+        // replicas that are still loading.
+        TestServer.await(
+            () ->
+                ReplyText.of(writer.call("info", "replication")).contains("connected_slaves:2\r"));
         for (int seed = 1; seed <= Integer.getInteger("varve.seeds", 4); seed++) {
           if (seed > 1) {
             play(writer, seed);
