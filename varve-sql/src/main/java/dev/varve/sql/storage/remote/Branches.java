@@ -40,6 +40,9 @@ public abstract sealed class Branches implements Participant
     permits LeaderBranches, DeputyBranches {
   private static final long POLL_MILLIS = 20;
 
+  /// How long a rollback waits for the shards to release their rows. Its messages go on after that.
+  private static final long RELEASE_MILLIS = 1000;
+
   final Coordinator coordinator;
   final SqlTransaction transaction;
   final byte[] modes;
@@ -291,6 +294,26 @@ public abstract sealed class Branches implements Participant
           branch.flush();
         }
       }
+      if (releasesLocks) {
+        awaitReleases();
+      }
+    }
+  }
+
+  /// Without this wait, the client's next `NOWAIT` or `SKIP LOCKED` could find a row still locked.
+  private void awaitReleases() {
+    List<CompletableFuture<?>> releases = new ArrayList<>(0);
+    for (RemoteBranch branch : branches.values()) {
+      if (branch.mayHoldRows()) {
+        releases.add(branch.idle());
+      }
+    }
+    if (!releases.isEmpty()) {
+      boolean working = transaction.session().setWorking(false);
+      CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new))
+          .completeOnTimeout(null, RELEASE_MILLIS, TimeUnit.MILLISECONDS)
+          .join();
+      transaction.session().setWorking(working);
     }
   }
 
@@ -358,6 +381,7 @@ public abstract sealed class Branches implements Participant
         }
       }
     }
+    awaitReleases();
     if (openStatements.isEmpty()) {
       leave();
     }

@@ -54,6 +54,7 @@ final class RemoteBranch {
   private final long createdAt = System.nanoTime();
   private MessageWriter steps = new MessageWriter();
   private CompletableFuture<?> tail = CompletableFuture.completedFuture(true);
+  private CompletableFuture<?> lastWrite = tail;
   private volatile int state;
   private volatile boolean lost;
   private long exchanges;
@@ -110,6 +111,13 @@ final class RemoteBranch {
     return !tail.isDone() || is(ShardMessage.CHANGED | ShardMessage.LOCKS);
   }
 
+  /// Returns whether the shard may have changed or locked rows.
+  boolean mayHoldRows() {
+    return !lastWrite.isDone()
+        || is(ShardMessage.CHANGED)
+        || (is(ShardMessage.LOCKS) && is(ShardMessage.DEPENDS));
+  }
+
   /// Sends the waiting steps, which need no reply.
   void flush() {
     if (steps.size() > 0) {
@@ -123,6 +131,9 @@ final class RemoteBranch {
     steps = new MessageWriter();
     CompletableFuture<byte[]> result = tail.thenCompose(_ -> exchange.start());
     tail = result.handle((_, _) -> true);
+    if (statement != null && statement.writes) {
+      lastWrite = result;
+    }
     return result;
   }
 
