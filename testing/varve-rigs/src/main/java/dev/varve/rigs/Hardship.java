@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
 /// What a writing process runs out of, again and again, while it writes: whatever its threads are
@@ -123,8 +125,23 @@ enum Hardship {
     }
   }
 
+  /// Returns an executor that runs one thread's tasks on that thread, some at the end of the stack.
+  ///
+  /// The first task has the whole stack. It initializes classes, and the JVM never uses a class
+  /// again whose initializer has overflowed the stack.
+  Executor executor(SplittableRandom random) {
+    AtomicBoolean first = new AtomicBoolean(true);
+    return work -> {
+      if (first.getAndSet(false)) {
+        work.run();
+      } else {
+        run(random, work);
+      }
+    };
+  }
+
   /// Does work: as it is, or at the end of the stack.
-  void run(SplittableRandom random, Runnable work) {
+  private void run(SplittableRandom random, Runnable work) {
     if (this == STACK && random.nextInt(DEEP_EVERY) == 0) {
       int calls = descend(Integer.MAX_VALUE, work) - random.nextInt(FRAMES_LEFT_MAX);
       int _ = descend(Math.max(1, calls), work);

@@ -174,7 +174,8 @@ final class KillRig {
     // A store that lacks something may fail before its first answer.
     boolean mayBeEarly = ending.mayBeEarly() || (failed && hardship != Hardship.NONE);
     if (acknowledged.isEmpty() && !mayBeEarly) {
-      throw new PromiseBroken("the writer acknowledged nothing");
+      throw new PromiseBroken(
+          "the writer acknowledged nothing, and " + acknowledged.errors() + " calls failed");
     }
     return acknowledged;
   }

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 
 /// The process that a kill rig kills: some threads write numbered commits to a store on a real
@@ -176,12 +177,12 @@ final class KillWriter {
   /** One thread's commits. */
   private record Writer(Store store, Keyspace a, Keyspace b, Source source, Hardship hardship) {
     void run() {
-      SplittableRandom random = new SplittableRandom(source.seed + source.thread);
+      Executor executor = hardship.executor(new SplittableRandom(source.seed + source.thread));
       while (true) {
         try {
           for (long n = last() + 1; ; n++) {
             long next = n;
-            hardship.run(random, () -> write(next));
+            executor.execute(() -> write(next));
           }
         } catch (StoreFailedException e) {
           // It says so to everybody; what it acknowledged must be in its files.
