@@ -22,7 +22,7 @@
       <!-- In place of com.h2database:h2. -->
       <groupId>dev.varve</groupId>
       <artifactId>varve-spring</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -63,7 +63,7 @@ spec:
               app.kubernetes.io/name: varve
       containers:
         - name: varve
-          image: varve:0.4.0
+          image: varve:0.5.0
           args:
             - -d
             - /data/node

@@ -32,7 +32,7 @@ record Report(
   /// The version of this software.
   static final String RELEASE =
       Objects.requireNonNullElse(
-          Report.class.getPackage().getImplementationVersion(), "0.4.0-SNAPSHOT");
+          Report.class.getPackage().getImplementationVersion(), "0.5.0-SNAPSHOT");
 
   /// The state of one of the node's replicas.
   ///

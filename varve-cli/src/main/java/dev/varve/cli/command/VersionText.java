@@ -11,7 +11,7 @@ public final class VersionText implements IVersionProvider {
   /// The version of the command.
   public static String version() {
     String version = VersionText.class.getPackage().getImplementationVersion();
-    return version == null ? "0.4.0-SNAPSHOT" : version;
+    return version == null ? "0.5.0-SNAPSHOT" : version;
   }
 
   /// Returns the commit that was built, with `-modified` if the sources differed, or `unknown`.

@@ -20,7 +20,7 @@ public final class VarveDriver implements Driver {
   static final String PREFIX = "jdbc:varve:";
   static final String VERSION =
       Objects.requireNonNullElse(
-          VarveDriver.class.getPackage().getImplementationVersion(), "0.4.0-SNAPSHOT");
+          VarveDriver.class.getPackage().getImplementationVersion(), "0.5.0-SNAPSHOT");
 
   private static final int JAVA_MIN = 25;
   private static final int JAVA = Runtime.version().feature();
