@@ -57,6 +57,7 @@ class ArchitectureTest {
           "exec",
           "pgcatalog",
           "ddl",
+          "upgrade",
           "routine",
           "session",
           "load",

@@ -44,6 +44,7 @@ import dev.varve.sql.txn.Channels;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.time.Zone;
+import dev.varve.sql.upgrade.SequenceRepair;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.ServiceLoader;
@@ -64,7 +65,8 @@ public final class Database implements AutoCloseable {
     final FunctionRegistry functions = new FunctionRegistry();
     final SqlStore tables;
     final TemporaryObjects temporary;
-    final IndexUpgrade upgrade;
+    final IndexUpgrade indexUpgrade;
+    final SequenceRepair sequenceRepair;
     int handles;
 
     Shared(Storage storage) {
@@ -91,11 +93,17 @@ public final class Database implements AutoCloseable {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
 
-      upgrade = new IndexUpgrade(tables, functions);
+      indexUpgrade = new IndexUpgrade(tables, functions);
+      sequenceRepair = new SequenceRepair(tables);
       if (storage.isLocal()) {
-        upgrade.runIfDue();
+        upgradeIfDue();
       }
       tables.maintain();
+    }
+
+    void upgradeIfDue() {
+      indexUpgrade.runIfDue();
+      sequenceRepair.runIfDue();
     }
   }
 
@@ -204,7 +212,7 @@ public final class Database implements AutoCloseable {
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
   /// user may not connect.
   public Session session(Settings settings, String database, Caller user, Activity activity) {
-    shared.upgrade.runIfDue();
+    shared.upgradeIfDue();
     return session(settings, Zone.UTC, database, user, activity);
   }
 

@@ -4,6 +4,7 @@ import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
@@ -18,23 +19,54 @@ import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the catalog keyspace: a header, the entries and each table's counters.
-record CatalogRecords(Keyspace keyspace) {
+public record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
   private static final int FORMAT = 2;
   private static final int COUNTER_BYTES = 24;
   private static final int POSITION_BYTES = 20;
   private static final byte[] HEADER = {'h'};
   private static final byte[] TRANSACTION_LIMIT = {'x'};
+  private static final byte[] UPGRADES = {'r'};
+
+  /// The number of upgrade steps that this release knows.
+  private static final int UPGRADE_STEPS = 1;
 
   /// 2025-01-01, from which the transaction ids of release 0.3.0 counted microseconds.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
+
+  /// Returns a store's records, unless it has never had a table.
+  public static Optional<CatalogRecords> of(Store store) {
+    return store.findLayerKeyspace(Storage.LAYER, NAME).map(CatalogRecords::new);
+  }
+
+  /// Returns the number of upgrade steps that the tables have had or do not need.
+  public int readUpgrades() {
+    byte[] steps = keyspace.get(UPGRADES);
+    if (steps == null) {
+      return keyspace.contains(HEADER) ? 0 : UPGRADE_STEPS;
+    }
+    return ByteBuffer.wrap(steps).getInt();
+  }
+
+  /// Records the last upgrade step that is complete.
+  public void putUpgrades(WriteBatch batch, int steps) {
+    batch.put(keyspace, UPGRADES, ByteBuffer.allocate(Integer.BYTES).putInt(steps).array());
+  }
+
+  /// Returns the ids of the spaces that have counters.
+  public Set<Integer> countedSpaces() {
+    return byId('c').keySet();
+  }
 
   /// Checks the format and returns the last id in use.
   int readHeader() {
@@ -117,19 +149,22 @@ record CatalogRecords(Keyspace keyspace) {
     }
   }
 
-  /// Returns the position of a sequence that a table's counters hold, if that sequence still
-  /// exists.
-  SequenceCounter.@Nullable Stored readPosition(
-      Space table, Map<Integer, SequenceCounter> bySpace) {
-    byte[] counters = keyspace.get(key('c', table.id()));
-    if (counters == null || counters.length == COUNTER_BYTES) {
-      return null;
-    }
-    ByteBuffer in = ByteBuffer.wrap(counters).position(COUNTER_BYTES);
-    SequenceCounter counter = bySpace.get(in.getInt());
-    return counter == null
-        ? null
-        : new SequenceCounter.Stored(counter, in.getLong(), true, in.getLong());
+  /// Returns the positions that other spaces' counters hold, by the ids of those spaces.
+  ///
+  /// @param sequences those that exist, by the ids of their spaces
+  Map<Integer, SequenceCounter.Stored> readPositions(Map<Integer, SequenceCounter> sequences) {
+    Map<Integer, SequenceCounter.Stored> positions = new HashMap<>();
+    byId('c')
+        .forEach(
+            (space, counters) -> {
+              ByteBuffer in = ByteBuffer.wrap(counters).position(COUNTER_BYTES);
+              SequenceCounter counter = in.hasRemaining() ? sequences.get(in.getInt()) : null;
+              if (counter != null) {
+                positions.put(
+                    space, new SequenceCounter.Stored(counter, in.getLong(), true, in.getLong()));
+              }
+            });
+    return positions;
   }
 
   void putCounters(WriteBatch batch, WriteSet table) {
@@ -233,6 +268,9 @@ record CatalogRecords(Keyspace keyspace) {
   }
 
   void putHeader(WriteBatch batch, int lastId) {
+    if (!keyspace.contains(HEADER)) {
+      putUpgrades(batch, UPGRADE_STEPS);
+    }
     batch.put(keyspace, HEADER, ByteBuffer.allocate(8).putInt(FORMAT).putInt(lastId).array());
   }
 

@@ -179,11 +179,7 @@ public final class FollowedLog {
   }
 
   private Optional<CatalogRecords> records() {
-    return store
-        .storage
-        .store()
-        .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
-        .map(CatalogRecords::new);
+    return CatalogRecords.of(store.storage.store());
   }
 
   /// Frees the memory of the text and vector indexes that were dropped. Call it periodically.

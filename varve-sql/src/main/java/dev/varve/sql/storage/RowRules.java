@@ -82,7 +82,7 @@ public final class RowRules {
   /// The positions of the columns whose long values are stored in pieces.
   final int[] separable;
 
-  private final Table table;
+  final Table table;
   private final boolean outdated;
 
   /// The position of the time if the table has a TTL, or -1.

@@ -71,7 +71,7 @@ final class SequenceCounter {
   }
 
   /// Makes a step that no record covers.
-  private void jump() {
+  synchronized void jump() {
     steps = Math.max(steps, promised) + 1;
   }
 
@@ -115,10 +115,18 @@ final class SequenceCounter {
     jump();
   }
 
-  /// Makes an ascending sequence continue after a value, or end if the value is beyond its limit.
+  /// Returns whether a sequence at a position has yet to pass a value.
+  static boolean isAhead(Sequence sequence, Position position, long value) {
+    return value == position.last()
+        ? !position.called()
+        : (value > position.last()) == (sequence.increment() > 0);
+  }
+
+  /// Makes a sequence continue after a value, or end if the value is beyond its limit.
   synchronized void raise(Sequence current, long value) {
-    long limited = Math.min(value, current.max());
-    if (limited > last || (limited == last && !called)) {
+    long limited =
+        current.increment() > 0 ? Math.min(value, current.max()) : Math.max(value, current.min());
+    if (isAhead(current, position(), limited)) {
       set(current, limited, true);
     }
   }

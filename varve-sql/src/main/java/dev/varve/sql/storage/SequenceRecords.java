@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// A column's value is stored with its row, in the same commit. To save a write, the position then
 /// goes into the table's counters, and recovery takes the record with the latest step. A value of
 /// `nextval` may leave the database at once, so a commit of its own reserves it and those after it.
-record SequenceRecords(SqlStore store) {
+public record SequenceRecords(SqlStore store) {
   SequenceCounter counter(Sequence sequence) {
     if (store.followed != null) {
       store.followed.refreshSequences();
@@ -58,14 +58,29 @@ record SequenceRecords(SqlStore store) {
               sequence, state.lastAutoIncrement.get(), state.lastRowId.get() != 0, state.rows);
       bySpace.put(sequence.space().id(), state.sequence);
     }
-    for (Entry entry : bySpace.isEmpty() ? List.<Entry>of() : store.schema().catalog().entries()) {
+    if (bySpace.isEmpty()) {
+      return;
+    }
+    Map<Integer, SequenceCounter.Stored> carried = catalog.readPositions(bySpace);
+    carried.values().forEach(position -> position.counter().recover(position));
+    for (Entry entry : store.schema().catalog().entries()) {
       if (entry.definition() instanceof Table table) {
-        SequenceCounter.Stored carried = catalog.readPosition(table.space(), bySpace);
-        store.open(table.space()).position = carried;
-        if (carried != null) {
-          carried.counter().recover(carried);
-        }
+        store.open(table.space()).position = carried.get(table.space().id());
       }
+    }
+  }
+
+  /// Makes a sequence continue after a value, without storing its position.
+  public void raise(Sequence sequence, long value) {
+    counter(sequence).raise(sequence, value);
+  }
+
+  /// Stores the position of each sequence in its own counters.
+  public void storeAll() {
+    for (Sequence sequence : all()) {
+      SequenceCounter counter = counter(sequence);
+      counter.jump();
+      makeDurable(counter, false);
     }
   }
 
@@ -119,14 +134,21 @@ record SequenceRecords(SqlStore store) {
       SqlTransaction transaction, SequenceCounter counter, Schema schema) {
     for (WriteSet table : transaction.counted()) {
       SequenceCounter.Stored held = SpaceState.of(table).position;
-      // A table that a savepoint has undone is still counted.
       if (SpaceState.of(table).newPosition == null
-          && !transaction.obsolete.contains(table.space.space)
+          && holdsRows(schema, SpaceState.of(table))
           && (held == null || held.counter() == counter || !isIn(schema, held.counter()))) {
         return table;
       }
     }
     return null;
+  }
+
+  /// Commits also write the counters of long values, of a table that a savepoint has undone, and of
+  /// the copy that a schema change is filling. A position would not be kept there.
+  private static boolean holdsRows(Schema schema, SpaceState state) {
+    RowRules rules = state.rules;
+    Table table = rules == null ? null : schema.findTable(rules.table.id());
+    return table != null && table.space().equals(state.space);
   }
 
   private void put(WriteBatch batch, SequenceCounter.Stored record) {

@@ -130,11 +130,7 @@ public final class SqlStore {
     staged = new StagedCommits(this);
     versions = new RowVersions(this, storage.store().options().memory().bytes());
     channels = new Channels(storage.store().options().memory().bytes());
-    Optional<CatalogRecords> records =
-        storage
-            .store()
-            .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
-            .map(CatalogRecords::new);
+    Optional<CatalogRecords> records = CatalogRecords.of(storage.store());
     records.ifPresent(catalog -> ids.startAt(catalog.readTransactionLimit()));
     gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
     if (storage.role() == ShardRole.FOLLOWER) {
@@ -185,16 +181,12 @@ public final class SqlStore {
 
   /// Reads a role from a store whose tables need not be open, or returns null.
   public static @Nullable Role readRole(Store store, String name) {
-    return store
-        .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
-        .map(keyspace -> new CatalogRecords(keyspace).readRole(name))
-        .orElse(null);
+    return CatalogRecords.of(store).map(records -> records.readRole(name)).orElse(null);
   }
 
   /// Counts the indexes of one kind in a store whose tables need not be open.
   public static long countIndexes(Store store, String kind) {
-    return store.findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME).stream()
-        .map(CatalogRecords::new)
+    return CatalogRecords.of(store).stream()
         .map(
             records ->
                 records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet))

@@ -55,6 +55,9 @@ public final class TableVerifier {
             "table " + Names.quote(table.name()) + " cannot be checked: " + e.getMessage(), 0L);
       }
     }
+    if (verifier.problems.isEmpty()) {
+      SequenceColumns.findLags(context).forEach(verifier::reportLag);
+    }
     List<String> found =
         verifier.problems.entrySet().stream()
             .map(p -> p.getKey() + (p.getValue() == 0 ? "" : ": " + p.getValue()))
@@ -65,6 +68,20 @@ public final class TableVerifier {
         verifier.rows,
         found,
         verifier.notices);
+  }
+
+  /// Explicit values and `setval` can leave a sequence behind, so this is no corruption.
+  private void reportLag(SequenceColumns.Lag lag) {
+    String sequence = context.schema().qualifiedName(context.schema().entry(lag.sequence().id()));
+    notices.add(
+        "sequence %s is behind the value %d in column %s of table %s, so it can repeat values; SELECT setval('%s', %d) skips them"
+            .formatted(
+                Names.quote(lag.sequence().name()),
+                lag.value(),
+                Names.quote(lag.column()),
+                Names.quote(lag.table().name()),
+                sequence.replace("'", "''"),
+                lag.value()));
   }
 
   /// Returns nothing for an index that needs a missing plugin, or is outdated.

@@ -81,11 +81,11 @@ class CatalogTest {
         assertEquals("2", run(as(database, "ann"), "SELECT * FROM w"));
         check(database, "BEGIN\nDROP VIEW w\nROLLBACK");
       }
-      assertEquals("cghtvx", keyKinds(store));
+      assertEquals("cghrtvx", keyKinds(store));
       try (Database database = Database.on(store)) {
         run(as(database, "ann"), "CREATE TABLE own (n INT)");
       }
-      assertEquals("cehx", keyKinds(store));
+      assertEquals("cehrx", keyKinds(store));
       try (Database database = Database.on(store)) {
         check(
             database,

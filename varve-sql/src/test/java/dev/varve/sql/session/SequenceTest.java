@@ -64,6 +64,49 @@ class SequenceTest {
   }
 
   @Test
+  void positions_survive_commits_that_store_long_values() {
+    try (Store store = Varve.inMemory()) {
+      for (int round = 1; round <= 3; round++) {
+        try (Database database = Database.through(new Leader(store, new AtomicInteger()))) {
+          Scripts.check(
+              database,
+              """
+              CREATE TABLE IF NOT EXISTS post (id serial PRIMARY KEY, body text)
+              CREATE TABLE IF NOT EXISTS edit (id bigint GENERATED ALWAYS AS IDENTITY)
+              INSERT INTO post (body) VALUES (repeat('x', 3000)) RETURNING id => #
+              BEGIN
+              UPDATE post SET body = repeat('#', 3000)
+              INSERT INTO edit DEFAULT VALUES RETURNING id => #
+              COMMIT
+              """
+                  .replace("#", "" + round));
+        }
+      }
+    }
+  }
+
+  @Test
+  void verification_reports_a_sequence_that_is_behind_its_column() {
+    try (Database database = Database.inMemory()) {
+      Scripts.check(
+          database,
+          """
+          CREATE TABLE t (id serial PRIMARY KEY, down int GENERATED ALWAYS AS IDENTITY (INCREMENT -1))
+          INSERT INTO t (id) SELECT nextval('t_id_seq') FROM generate_series(1, 3)
+          """);
+      assertEquals(List.of(), database.verify().notices());
+      Scripts.check(database, "SELECT setval('t_id_seq', 3, false), setval('t_down_seq', -2)");
+      List<String> notices = database.verify().notices();
+      assertEquals(2, notices.size(), notices::toString);
+      for (String notice : notices) {
+        Scripts.check(database, notice.replaceFirst(".*(SELECT .*\\)).*", "$1"));
+      }
+      assertEquals(List.of(), database.verify().notices());
+      Scripts.check(database, "INSERT INTO t DEFAULT VALUES RETURNING * => 4,-4");
+    }
+  }
+
+  @Test
   void concurrent_values_are_distinct_need_few_commits_and_survive_a_failover() {
     try (Store store = Varve.inMemory()) {
       Leader leader = new Leader(store, new AtomicInteger());
