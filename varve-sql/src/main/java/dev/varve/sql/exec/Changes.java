@@ -169,7 +169,9 @@ final class Changes {
       before.take(true);
       @Nullable Object[] row = Evaluator.values(values);
       boolean changed = writer(target).update(key, row, guard);
-      stored.bind(row);
+      if (changed) {
+        stored.bind(row);
+      }
       return complete(changed);
     };
   }

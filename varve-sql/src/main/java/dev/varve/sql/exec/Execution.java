@@ -15,10 +15,12 @@ import dev.varve.sql.exec.operator.Scatter;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Effect;
+import dev.varve.sql.plan.NullTests;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.tuning.Shortcut;
@@ -31,6 +33,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,13 +50,15 @@ final class Execution {
   /// Instantiates a command. `onUnusable` runs when the instance should not be kept for another
   /// run.
   Execution(
-      Command command,
+      Command planned,
       Catalog catalog,
       Tuning tuning,
       @Nullable IdentityHashMap<Rel, Measurement> measurements,
       Runnable onUnusable) {
     this.onUnusable = onUnusable;
+    Command command = KeptColumns.in(planned, tuning);
     environment = new Environment(tuning, hasSideEffects(command, catalog));
+    environment.findNullTestsWith(() -> NullTests.of(command));
     builder = new OperatorBuilder(environment, measurements);
     if (command.source() instanceof Rel.Gather gather && gather.change() != null) {
       body = onShards(command, gather, gather.change());
@@ -138,7 +143,7 @@ final class Execution {
       Evaluator[] key = builder.constants(lookup.operands());
       int[] columns =
           command.outputs().stream().mapToInt(output -> ((Var) output).ordinal()).toArray();
-      return () -> finished(lookUp(scan, key, columns), -1);
+      return () -> finished(lookUp(scan, key, columns, PieceReader.READS_ALL), -1);
     }
     if (command.change() instanceof Command.Insert insert
         && command.source() instanceof Rel.Rows rows
@@ -181,9 +186,10 @@ final class Execution {
 
     Evaluator[] outputs = builder.constants(command.outputs());
     StatementTriggers triggers = new StatementTriggers(environment, change);
+    IntPredicate onlyTested = environment.onlyTested(scan);
     return () -> {
       triggers.begin();
-      @Nullable Object[] row = lookUp(scan, key, columns);
+      @Nullable Object[] row = lookUp(scan, key, columns, onlyTested);
       if (row == null) {
         return finished(null, 0);
       }
@@ -195,14 +201,15 @@ final class Execution {
     };
   }
 
-  private @Nullable Object @Nullable [] lookUp(Rel.Scan scan, Evaluator[] key, int[] columns) {
+  private @Nullable Object @Nullable [] lookUp(
+      Rel.Scan scan, Evaluator[] key, int[] columns, IntPredicate onlyTested) {
     @Nullable Object[] values = Evaluator.values(key);
     for (Object value : values) {
       if (value == null) {
         return null;
       }
     }
-    @Nullable Object[] row = environment.statement().get(scan.table(), values, columns);
+    @Nullable Object[] row = environment.statement().get(scan.table(), values, columns, onlyTested);
     environment
         .statement()
         .countScan(scan.table(), scan.table().primaryKey())
@@ -287,7 +294,9 @@ final class Execution {
     List<Runnable> after = new ArrayList<>();
     for (Command.Nested nested : command.nested()) {
       boolean read = nested.rows().used();
-      ChangeLoop loop = new ChangeLoop(environment, builder, nested.command());
+      ChangeLoop loop =
+          new ChangeLoop(
+              environment, builder, KeptColumns.in(nested.command(), environment.tuning));
       Environment.Slot slot = environment.slot(nested.rows());
       environment.onFinish(() -> slot.value = null);
       (read ? before : after)

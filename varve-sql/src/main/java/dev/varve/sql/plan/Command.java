@@ -53,6 +53,12 @@ public record Command(
     return new Command(rows, change, outputs, columns, versions, rowSources, checks, others);
   }
 
+  /// Returns the command with an equivalent change.
+  public Command with(Change other) {
+    return new Command(
+        source, other, outputs, columns, versions, rowSources, checks, nested, recheck);
+  }
+
   /// Returns the command with its [Recheck].
   public Command with(@Nullable Recheck again) {
     return new Command(

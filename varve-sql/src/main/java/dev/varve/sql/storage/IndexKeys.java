@@ -38,6 +38,9 @@ public final class IndexKeys {
   /// Where [#source] has the parts of the key.
   private final List<Integer> positions;
 
+  /// The positions of the table's columns on which the entries depend.
+  private final int[] operands;
+
   /// Whether the index excludes only overlaps of its last part, a range. The ranges of rows that
   /// are equal in the other parts are then disjoint.
   final boolean isDisjoint;
@@ -58,6 +61,7 @@ public final class IndexKeys {
         .forEach(
             (part, value) -> expressions[part] = compiler.compile(value.sql(), table.columns()));
     positions = parts == 0 ? index.columns() : IntStream.range(0, parts).boxed().toList();
+    operands = IntStream.range(0, table.columns().size()).filter(this::reads).toArray();
     Exclusion exclusion = index.shape().exclusion();
     for (int i = exclusion == null ? 0 : exclusion.equalParts();
         exclusion != null && i < positions.size();
@@ -73,6 +77,12 @@ public final class IndexKeys {
             && operators.size() == 1
             && exclusion.operators().getLast().equals("&&")
             && index.type(table, positions.size() - 1).definition() instanceof RangeType;
+  }
+
+  private boolean reads(int column) {
+    return index.columns().contains(column)
+        || (predicate != null && predicate.reads(column))
+        || Arrays.stream(expressions).anyMatch(part -> part != null && part.reads(column));
   }
 
   /// Encodes the first parts of a key.
@@ -101,17 +111,29 @@ public final class IndexKeys {
       return null;
     }
     if (expressions.length == 0) {
-      return row;
+      return withKeyRead(row);
     }
     @Nullable Object[] values = new Object[expressions.length];
     for (int i = 0; i < values.length; i++) {
       RowRules.Expression expression = expressions[i];
       values[i] =
           expression == null
-              ? row[index.columns().get(i)]
+              ? UnreadValue.read(row[index.columns().get(i)])
               : Casts.assign(expression.evaluate(context, row), index.type(table, i));
     }
     return values;
+  }
+
+  /// Returns the row itself, or a copy if the key has an [UnreadValue].
+  private @Nullable Object[] withKeyRead(@Nullable Object[] row) {
+    @Nullable Object[] read = row;
+    for (int column : operands) {
+      if (row[column] instanceof UnreadValue value && positions.contains(column)) {
+        read = read == row ? row.clone() : read;
+        read[column] = UnreadValue.read(value);
+      }
+    }
+    return read;
   }
 
   /// Returns the parts of the key of a row that is in the index.
@@ -178,6 +200,9 @@ public final class IndexKeys {
 
   /// Returns whether two versions of a row have different entries.
   public boolean differ(StatementContext context, @Nullable Object[] old, @Nullable Object[] row) {
+    if (RowRules.keeps(old, row, operands)) {
+      return false;
+    }
     @Nullable Object[] before = source(context, old);
     @Nullable Object[] after = source(context, row);
     if (before == null || after == null) {

@@ -37,7 +37,7 @@ public final class PartitionKeys {
       Table owner, PartitionKey.Part part, RowRules.Compiler compiler) {
     if (part.sql() == null) {
       int position = table.columnIndex(owner.columns().get(part.position(owner)).name());
-      return (_, row) -> row[position];
+      return (_, row) -> UnreadValue.read(row[position]);
     }
     RowRules.Expression value = compiler.compile(part.sql(), table.columns());
     return (context, row) -> Casts.assign(value.evaluate(context, row), part.type());

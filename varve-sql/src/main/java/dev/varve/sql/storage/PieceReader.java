@@ -12,16 +12,24 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.ValueCodec;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Turns the [PieceReference]s in a statement's rows into values. A long `bytea` stays
 /// [StreamedBytes] if the statement's plan accepts that.
 public final class PieceReader {
+  /// The test for a reader that needs the values of all its columns.
+  public static final IntPredicate READS_ALL = _ -> false;
+
   private final StatementContext context;
+  private final IntPredicate onlyTested;
 
   /// Creates a reader for the context's thread.
-  public PieceReader(StatementContext context) {
+  ///
+  /// @param onlyTested the positions of the columns in which any value that is not null will do
+  PieceReader(StatementContext context, IntPredicate onlyTested) {
     this.context = context;
+    this.onlyTested = onlyTested;
   }
 
   /// A value whose pieces are in a table. Pieces never change, and no id is used twice.
@@ -58,8 +66,8 @@ public final class PieceReader {
       return count == piece.length ? piece : range(piece, from % PIECE_BYTES, count);
     }
 
-    /// A writer reads rows that are newer than its statement and its snapshot, and a sample reads
-    /// rows that its transaction has deleted.
+    /// A writer reads rows that are newer than its statement and its snapshot, and may have deleted
+    /// their pieces since. The row's lock then keeps the committed ones.
     private byte @Nullable [] find(byte[] key) {
       WriteSet own = context.transaction.findWrites(space);
       WriteSet.Version version = own == null ? null : own.visible(key, statement);
@@ -67,10 +75,8 @@ public final class PieceReader {
           version != null && version.value() != null
               ? version.value()
               : context.view.get(space, key);
-      if (piece != null) {
-        return piece;
-      }
-      return own != null ? own.latest(key) : context.transaction.state(space).committed(key);
+      piece = piece == null && own != null ? own.latest(key) : piece;
+      return piece != null ? piece : context.transaction.state(space).committed(key);
     }
   }
 
@@ -96,18 +102,26 @@ public final class PieceReader {
         || table.foreignKeys().stream().anyMatch(key -> key.columns().contains(column));
   }
 
-  private Object value(Table table, int column, PieceReference reference, boolean streams) {
+  private boolean mayStream(Table table, int column, PieceReference reference) {
+    return table.columns().get(column).type().kind() == SqlType.Kind.BYTES
+        && reference.length() >= context.tuning().get(Threshold.STREAMED_BYTES)
+        && !isKey(table, column);
+  }
+
+  Object value(Table table, int column, PieceReference reference, boolean streams) {
     Stored value = new Stored(context.unforked(), PieceReference.spaceOf(table.space()), reference);
     SqlType type = table.columns().get(column).type();
+    if (onlyTested.test(column)) {
+      // Operators carry a streamed value of any type unread, but may measure or encode a text.
+      return type.kind() == SqlType.Kind.TEXT ? "" : value;
+    }
     if (type.kind() != SqlType.Kind.BYTES) {
       context.chargeScratch(2L * reference.length());
       byte[] bytes =
           reference.pieces() == 1 ? StreamedBytes.piece(value, 0) : StreamedBytes.whole(value);
       return ValueCodec.fromBytes(type, bytes, 0, bytes.length);
     }
-    if (!streams
-        || reference.length() < context.tuning().get(Threshold.STREAMED_BYTES)
-        || isKey(table, column)) {
+    if (!streams || !mayStream(table, column, reference)) {
       return load(value);
     }
     context.chargeScratch(reference.length(0));
@@ -144,6 +158,28 @@ public final class PieceReader {
     return row;
   }
 
+  /// Decodes a row that is locked or in the snapshot. Long values outside its unique and foreign
+  /// keys are streamed, whatever the plan, or [unread][UnreadValue].
+  public Object[] decodeLazily(Table table, byte[] stored) {
+    Object[] row = RowCodec.decode(table, stored);
+    for (int i = RowCodec.hasReferences(stored) ? 0 : row.length; i < row.length; i++) {
+      if (row[i] instanceof PieceReference reference) {
+        row[i] =
+            isConstrained(table, i) || mayStream(table, i, reference)
+                ? value(table, i, reference, true)
+                : new UnreadValue(this, table, i, reference);
+      }
+    }
+    return row;
+  }
+
+  /// Returns the reference of a value that is streamed from pieces or unread, and else null.
+  static @Nullable PieceReference referenceOf(@Nullable Object value) {
+    return value instanceof Stored stored
+        ? stored.reference
+        : value instanceof UnreadValue unread ? unread.reference : null;
+  }
+
   /// Decodes a row for its unique and foreign keys alone. Other columns keep their references,
   /// whose pieces a concurrent commit may have deleted.
   public Object[] decodeKeys(Table table, byte[] stored) {
@@ -171,7 +207,12 @@ public final class PieceReader {
     return StreamedBytes.whole(value);
   }
 
-  /// Replaces the streamed values of a row with arrays.
+  /// Returns a field's value, which is then neither streamed nor unread.
+  public @Nullable Object whole(@Nullable Object field) {
+    return field instanceof StreamedBytes value ? load(value) : UnreadValue.read(field);
+  }
+
+  /// Replaces the streamed and unread values of a row.
   public void loadAll(@Nullable Object @Nullable [] row) {
     long bytes = 0;
     for (int i = 0; row != null && i < row.length; i++) {
@@ -179,6 +220,8 @@ public final class PieceReader {
         bytes += StreamedBytes.length(value);
         context.chargeScratch(bytes);
         row[i] = StreamedBytes.whole(value);
+      } else if (row[i] instanceof UnreadValue value) {
+        row[i] = UnreadValue.read(value);
       }
     }
   }

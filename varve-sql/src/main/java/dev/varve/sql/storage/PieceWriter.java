@@ -54,17 +54,21 @@ public final class PieceWriter {
 
   /// Returns a row as it is stored, with references in place of its long values.
   ///
-  /// @param replaced the locked row whose pieces it takes over or deletes
+  /// @param old the values of the row's previous version, which it takes over or deletes. The list
+  ///   loses the former.
   @Nullable Object[] store(
-      StatementContext context, @Nullable Object[] row, WriteSet.@Nullable Node replaced) {
-    List<PieceReference> old = replaced == null ? List.of() : references(replaced);
+      StatementContext context, @Nullable Object[] row, List<PieceReference> old) {
     if (old.isEmpty() && !mayHaveLongValue(row)) {
       return row;
     }
     @Nullable Object[] stored = row.clone();
     @Nullable Object[] unwritten = new Object[row.length];
     for (int column : columns) {
-      Object bytes = separated(column, row[column]);
+      if (row[column] instanceof UnreadValue unread && old.remove(unread.reference)) {
+        stored[column] = unread.reference;
+        continue;
+      }
+      Object bytes = separated(column, UnreadValue.read(row[column]));
       PieceReference kept = bytes == null ? null : find(old, bytes);
       if (kept != null) {
         old.remove(kept);
@@ -178,19 +182,16 @@ public final class PieceWriter {
     return reference;
   }
 
-  /// Deletes the pieces of a locked row.
-  void delete(WriteSet.Node row) {
-    references(row).forEach(this::delete);
-  }
-
-  private void delete(PieceReference value) {
+  /// Deletes the pieces of a value of a locked row.
+  void delete(PieceReference value) {
     WriteSet set = writes();
     for (int i = 0; i < value.pieces(); i++) {
       transaction.write(set.space.lock(set, value.key(set.space.space, i), 0), null, 0);
     }
   }
 
-  private List<PieceReference> references(WriteSet.Node node) {
+  /// Returns the values of a locked row that are stored in pieces.
+  List<PieceReference> references(WriteSet.Node node) {
     byte[] stored = transaction.store.hasPieces(table.space()) ? node.set.latest(node) : null;
     return stored == null ? List.of() : RowCodec.references(stored);
   }

@@ -14,6 +14,7 @@ import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.ColumnVector;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +53,13 @@ public final class RowCursor implements AutoCloseable {
   public RowCursor withReferences() {
     pieces = null;
     return this;
+  }
+
+  /// Replaces long values with any that are not null, in the table's columns that pass the test.
+  public void skipValues(IntPredicate onlyTested) {
+    if (pieces != null) {
+      pieces = new PieceReader(context, onlyTested);
+    }
   }
 
   /// Returns whether [#nextBatch] is faster for this many rows than reading them one by one.

@@ -94,6 +94,10 @@ public final class RowRules {
   private final Expression[] defaults;
 
   private final int[] generated;
+
+  /// For each of those, the positions of the columns that it reads.
+  private final int[][] operands;
+
   private final int[] numbered;
   private final IndexKeys[] indexes;
 
@@ -135,6 +139,10 @@ public final class RowRules {
     }
     generated =
         IntStream.range(0, columns.length).filter(i -> columns[i].generatedSql() != null).toArray();
+    operands =
+        IntStream.of(generated)
+            .mapToObj(i -> IntStream.range(0, columns.length).filter(defaults[i]::reads).toArray())
+            .toArray(int[][]::new);
     separable =
         IntStream.range(0, columns.length).filter(i -> PieceWriter.isSeparable(table, i)).toArray();
     numbered =
@@ -202,27 +210,28 @@ public final class RowRules {
   }
 
   /// Fills in defaults and generated columns, converts the values to their columns' types and
-  /// checks the row.
-  public void complete(
-      StatementContext context, WriteSet rows, @Nullable Object[] row, Purpose purpose) {
-    complete(context, rows, row, purpose, null);
-  }
-
-  /// Completes a row, and lets a guard reject it before any constraint does.
+  /// checks the row. A guard may reject it before any constraint does.
+  ///
+  /// @param old the row that it replaces, or null for an insert
   public void complete(
       StatementContext context,
       WriteSet rows,
+      @Nullable Object @Nullable [] old,
       @Nullable Object[] row,
-      Purpose purpose,
       @Nullable Consumer<@Nullable Object[]> guard) {
-    assert purpose != Purpose.REWRITE;
+    Purpose purpose = old == null ? Purpose.INSERT : Purpose.UPDATE;
     noteZone(context);
     if (outdated) {
       IndexRules.requireUsableKeys(table);
     }
     boolean hasNull = supply(context, rows, row, purpose);
-    for (int i : generated) {
-      generate(context, row, i);
+    for (int i = 0; i < generated.length; i++) {
+      int column = generated[i];
+      if (old != null && keeps(old, row, operands[i]) && !(old[column] instanceof StreamedBytes)) {
+        row[column] = old[column];
+      } else {
+        generate(context, row, column);
+      }
     }
     if (guard != null) {
       guard.accept(row);
@@ -239,6 +248,17 @@ public final class RowRules {
     if (partitionKeys != null) {
       partitionKeys.require(context, row);
     }
+  }
+
+  /// Returns whether an update has left the same objects in some columns, which needs no comparison
+  /// of their contents.
+  static boolean keeps(@Nullable Object[] old, @Nullable Object[] row, int[] positions) {
+    for (int position : positions) {
+      if (old[position] != row[position]) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void noteZone(StatementContext context) {
@@ -360,6 +380,9 @@ public final class RowRules {
     }
     if (column.generatedSql() != null) {
       return null;
+    }
+    if (given instanceof UnreadValue) {
+      return given;
     }
     if (ordinal == expiringColumn && given instanceof Long number && purpose != Purpose.REWRITE) {
       requireUnexpired(column, number, purpose);

@@ -66,6 +66,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +85,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     /// Nothing, because the caller has the latest values.
     ACCEPT
   }
-
-  private static final int[] NO_COLUMNS = {};
-  private static final Object[] NO_VALUES = {};
 
   public OnChange onChange = OnChange.RESTART;
 
@@ -152,8 +150,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private final boolean startsClock;
   private @Nullable Instant start;
   private byte @Nullable [] lastKey;
-  private int[] lastColumns = NO_COLUMNS;
-  private Object[] lastRow = NO_VALUES;
+  private byte @Nullable [] lastRow;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -286,7 +283,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Returns the reader of values that are stored in pieces.
   public PieceReader pieces() {
-    return new PieceReader(this);
+    return new PieceReader(this, PieceReader.READS_ALL);
   }
 
   /// Returns the threads that help the database's statements.
@@ -649,6 +646,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Passes a row to the listener of [#onRow].
   public void report(Table table, @Nullable Object[] row) {
     if (rowListener != null) {
+      pieces().loadAll(row);
       rowListener.accept(table, row);
     }
   }
@@ -738,15 +736,30 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Returns the chosen columns of the row with this primary key, or null.
   public @Nullable Object @Nullable [] get(
       Table table, @Nullable Object[] primaryKey, int[] columns) {
+    return get(table, primaryKey, columns, PieceReader.READS_ALL);
+  }
+
+  /// Likewise, but any value that is not null may replace a long one in the columns `onlyTested`.
+  public @Nullable Object @Nullable [] get(
+      Table table, @Nullable Object[] primaryKey, int[] columns, IntPredicate onlyTested) {
     byte[] key = Keys.prefix(table, requireNonNull(table.primaryKey()), primaryKey);
-    return key == null ? null : get(table, key, columns);
+    return key == null ? null : get(table, key, columns, onlyTested);
   }
 
   /// Returns the chosen columns of the row with this row key, or null.
   public @Nullable Object @Nullable [] get(Table table, byte[] key, int[] columns) {
+    return get(table, key, columns, PieceReader.READS_ALL);
+  }
+
+  private @Nullable Object @Nullable [] get(
+      Table table, byte[] key, int[] columns, IntPredicate onlyTested) {
     byte[] stored = read(table.space(), key);
     if (stored == null) {
       return null;
+    }
+    if (!writers.isEmpty()) {
+      lastKey = key;
+      lastRow = stored;
     }
     chargeScratch(2L * stored.length);
     stored =
@@ -754,25 +767,18 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
     if (RowCodec.hasReferences(stored)) {
-      pieces().resolve(table, columns, row, 0);
-    } else if (!writers.isEmpty()) {
-      lastKey = key;
-      lastColumns = columns;
-      lastRow = row;
+      new PieceReader(this, onlyTested).resolve(table, columns, row, 0);
     }
     return row;
   }
 
-  /// Returns all columns of the row that [#get] has just read with this key, or else null. It saves
-  /// a writer that has found the row unchanged from reading it again.
-  public Object @Nullable [] lastRead(Table table, byte[] key) {
-    int width = table.columns().size();
-    boolean whole = key == lastKey && onChange == OnChange.REPORT && lastColumns.length >= width;
-    for (int i = 0; whole && i < width; i++) {
-      whole = lastColumns[i] == i;
-    }
-    return whole && tuning().allows(Shortcut.DIRECT_EXECUTION)
-        ? Arrays.copyOf(lastRow, width)
+  /// Returns the stored row that [#get] has just read with this key, or else null. It saves a
+  /// writer that has found the row unchanged from reading it again.
+  public byte @Nullable [] lastRead(byte[] key) {
+    return key == lastKey
+            && onChange == OnChange.REPORT
+            && tuning().allows(Shortcut.DIRECT_EXECUTION)
+        ? lastRow
         : null;
   }
 

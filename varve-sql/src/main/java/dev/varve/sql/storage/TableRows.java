@@ -10,6 +10,7 @@ import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
@@ -267,9 +268,8 @@ public final class TableRows {
       transaction.unlockAfter(locksBefore);
       throw new RowChanged(table, null);
     }
-    Object[] row = context.pieces().decode(table, stored);
+    Object[] row = context.pieces().decodeLazily(table, stored);
     rules.computeVirtual(context, row);
-    context.pieces().loadAll(row);
     throw new RowChanged(table, row);
   }
 
@@ -330,16 +330,26 @@ public final class TableRows {
 
   /// @param existing whether a schema change copies the row, so that no check is deferred
   public void add(StatementContext context, byte[] key, @Nullable Object[] row, boolean existing) {
-    add(
-        context,
-        key,
-        transaction
-            .interrupts
-            .codec()
-            .writtenBy(writer())
-            .encode(table, pieces == null ? row : pieces.store(context, row, null)),
-        row,
-        existing);
+    add(context, key, encode(context, row, List.of()), row, existing);
+  }
+
+  /// Adds a row that was [taken out][#takeOut], and deletes the long values that it no longer has.
+  public void putBack(
+      StatementContext context, byte[] key, @Nullable Object[] row, List<PieceReference> old) {
+    add(context, key, encode(context, row, old), row, false);
+  }
+
+  private byte[] encode(
+      StatementContext context, @Nullable Object[] row, List<PieceReference> old) {
+    return transaction
+        .interrupts
+        .codec()
+        .writtenBy(writer())
+        .encode(table, pieces == null ? row : pieces.store(context, row, old));
+  }
+
+  private List<PieceReference> longValues(Node node) {
+    return pieces == null ? List.of() : pieces.references(node);
   }
 
   /// Adds a row that is already encoded.
@@ -408,17 +418,33 @@ public final class TableRows {
     return packed;
   }
 
-  /// @param moves whether the row will be added again under another key
-  public void remove(StatementContext context, Node node, @Nullable Object[] row, boolean moves) {
+  /// Deletes a locked row, with its index entries and long values.
+  public void remove(StatementContext context, Node node, @Nullable Object[] row) {
+    delete(remove(context, node, row, false));
+  }
+
+  /// Removes a row that will be added again with other keys. It returns the row's long values,
+  /// which the caller passes to [#putBack] or [#delete].
+  public List<PieceReference> takeOut(StatementContext context, Node node, @Nullable Object[] row) {
+    return remove(context, node, row, true);
+  }
+
+  /// Deletes the long values of a row that has been removed.
+  public void delete(List<PieceReference> values) {
+    for (int i = 0; i < values.size(); i++) {
+      requireNonNull(pieces).delete(values.get(i));
+    }
+  }
+
+  private List<PieceReference> remove(
+      StatementContext context, Node node, @Nullable Object[] row, boolean moves) {
     if ((node.locks & WriteSet.REMOVE) == 0) {
       writes.space.lock(writes, node.key, WriteSet.REMOVE);
     }
     if (watcher != null) {
       watcher.removing(context, node, moves);
     }
-    if (pieces != null) {
-      pieces.delete(node);
-    }
+    List<PieceReference> values = longValues(node);
     transaction.write(node, null, -1);
     if (times != null) {
       times.deleted(node.key);
@@ -426,6 +452,7 @@ public final class TableRows {
     for (IndexKeys keys : secondary) {
       removeEntries(context, keys, node.key, row);
     }
+    return values;
   }
 
   /// Deletes a row and its index entries without a lock, and without counting it. The transaction
@@ -455,14 +482,7 @@ public final class TableRows {
     if (watcher != null) {
       watcher.replacing(node, row);
     }
-    transaction.write(
-        node,
-        transaction
-            .interrupts
-            .codec()
-            .writtenBy(writer())
-            .encode(table, pieces == null ? row : pieces.store(context, row, node)),
-        0);
+    transaction.write(node, encode(context, row, longValues(node)), 0);
     if (times != null) {
       times.updated(node.key);
     }

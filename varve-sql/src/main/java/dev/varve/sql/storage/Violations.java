@@ -223,7 +223,7 @@ public record Violations(StatementContext context, Table table) {
   private String list(List<SqlType> types, @Nullable Object[] values, int lengthMax) {
     StringJoiner list = new StringJoiner(", ", "(", ")");
     for (int i = 0; i < values.length; i++) {
-      Object value = values[i];
+      Object value = UnreadValue.read(values[i]);
       String text =
           value == null
               ? "null"

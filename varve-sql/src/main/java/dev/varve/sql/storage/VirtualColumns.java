@@ -3,8 +3,8 @@ package dev.varve.sql.storage;
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Stored rows with their `VIRTUAL` columns, which are null on disk, filled in.
@@ -22,11 +22,14 @@ public record VirtualColumns(StatementContext context, Table table, Entries rows
 
   /// Returns a stored row with the values of its virtual columns.
   public static byte[] fill(StatementContext context, Table table, byte[] stored) {
-    @Nullable Object[] row = context.pieces().decode(table, stored);
+    @Nullable Object[] row = context.pieces().decodeLazily(table, stored);
     SqlStore store = context.transaction.store;
     RowRules.of(table, store.find(table.space()), store, context.schema())
         .computeVirtual(context, row);
-    Arrays.setAll(row, i -> row[i] instanceof PieceReader.Stored value ? value.reference : row[i]);
+    for (int i = 0; i < row.length; i++) {
+      PieceReference kept = PieceReader.referenceOf(row[i]);
+      row[i] = kept != null ? kept : row[i];
+    }
     return new RowCodec().encode(table, row, true);
   }
 

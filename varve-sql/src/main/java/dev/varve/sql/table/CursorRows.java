@@ -2,6 +2,7 @@ package dev.varve.sql.table;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.RowSieve;
@@ -9,6 +10,7 @@ import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ class CursorRows implements RowSource.Rows {
   private boolean @Nullable [] deferred;
   private @Nullable Predicate<WholeSegment> summary;
   private @Nullable RowSieve sieve;
+  private IntPredicate onlyTested = PieceReader.READS_ALL;
 
   CursorRows(@Nullable RowCursor first) {
     cursor = first;
@@ -40,6 +43,14 @@ class CursorRows implements RowSource.Rows {
   public void narrow(ZoneBound bound) {
     if (cursor != null) {
       cursor.narrow(bound);
+    }
+  }
+
+  @Override
+  public void skipValues(IntPredicate columns) {
+    onlyTested = columns;
+    if (cursor != null) {
+      cursor.skipValues(columns);
     }
   }
 
@@ -72,6 +83,7 @@ class CursorRows implements RowSource.Rows {
   final void continueWith(Supplier<@Nullable RowCursor> next) {
     close();
     cursor = next.get();
+    skipValues(onlyTested);
     if (cursor != null && deferred != null) {
       var _ = cursor.defer(deferred);
     }

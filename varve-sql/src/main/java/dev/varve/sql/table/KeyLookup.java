@@ -2,9 +2,11 @@ package dev.varve.sql.table;
 
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Arrays;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// The row whose primary key equals the operands.
@@ -13,11 +15,19 @@ public record KeyLookup(Table table) implements RowSource {
   public Rows open(Request request) {
     return new Rows() {
       private boolean done = Arrays.asList(request.operands()).contains(null);
+      private IntPredicate onlyTested = PieceReader.READS_ALL;
+
+      @Override
+      public void skipValues(IntPredicate columns) {
+        onlyTested = columns;
+      }
 
       @Override
       public int read(ColumnVector[] into, int max) {
         @Nullable Object[] row =
-            done ? null : request.statement().get(table, request.operands(), request.columns());
+            done
+                ? null
+                : request.statement().get(table, request.operands(), request.columns(), onlyTested);
         done = true;
         for (int i = 0; row != null && i < into.length; i++) {
           into[i].set(0, row[i]);

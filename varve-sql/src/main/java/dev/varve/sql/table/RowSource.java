@@ -6,6 +6,7 @@ import dev.varve.sql.storage.column.WholeSegment;
 import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
 import dev.varve.sql.type.ColumnVector;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,10 @@ public interface RowSource {
     /// Lets the source skip later rows that fail a bound, as a top-k sort finds them useless. It
     /// replaces the bound of an earlier call.
     default void narrow(ZoneBound bound) {}
+
+    /// Lets the source replace long values with any that are not null, in the table's columns at
+    /// the positions that pass the test.
+    default void skipValues(IntPredicate onlyTested) {}
 
     /// Lets the source leave out later rows that a sieve rejects.
     default void sift(RowSieve sieve) {}

@@ -100,6 +100,10 @@ public enum Shortcut {
   LOCAL_BRANCHES,
   /// The copy of a database reads its template's entries until it has its own.
   BORROWED_TABLES,
+  /// An update leaves the columns that it does not assign to its writer.
+  KEPT_COLUMNS,
+  /// A long value is not read if the plan only tests it for null.
+  NULL_TESTS,
   /// A lookup by key, or an insert of one row, runs without operators.
   DIRECT_EXECUTION,
   /// An expression of a routine runs without a query.

@@ -251,3 +251,10 @@ UPDATE busy SET n = -n WHERE n = 49 => ok 4
 b: DELETE FROM busy WHERE id = 1 => ok 1
 COMMIT => ok
 b: SELECT id FROM busy WHERE n < 0 AND s = 's1' => 99
+
+## Long values that a statement does not need
+CREATE TABLE page (id int PRIMARY KEY, views int, body text, doc jsonb) => ok
+INSERT INTO page VALUES (1, 0, repeat('x', 3000), to_jsonb(repeat('y', 3000))), (2, 0, NULL, NULL) => ok 2
+UPDATE page SET views = views + 1 WHERE body IS NOT NULL => ok 1
+SELECT views, body IS NULL, doc IS NULL FROM page ORDER BY id => 1|f|f; 0|t|t
+SELECT count(body), count(doc), max(length(body)) FROM page => 1|1|3000

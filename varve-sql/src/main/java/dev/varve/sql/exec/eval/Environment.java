@@ -7,8 +7,10 @@ import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.exec.batch.Workspace;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.plan.Effect;
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
@@ -17,6 +19,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state that the operators of one plan instance share. An instance runs many times, but only
@@ -38,6 +43,8 @@ public final class Environment {
   private final boolean changes;
   private @Nullable FunctionContext context;
   private long bytesSeen;
+  private Supplier<Set<Var>> nullTests = Set::of;
+  private volatile @Nullable Set<Var> onlyTested;
 
   /// The size of the last row of the batch that a scan is reading.
   private long lastRowBytes;
@@ -86,6 +93,23 @@ public final class Environment {
     } finally {
       statement().close();
     }
+  }
+
+  /// Sets what finds the columns that the plan only tests for null. It runs when a scan first meets
+  /// a long value.
+  public void findNullTestsWith(Supplier<Set<Var>> search) {
+    nullTests = search;
+  }
+
+  /// Returns a test, by position, for such columns of a scan. Any thread may call it.
+  public IntPredicate onlyTested(Rel.Scan scan) {
+    return position -> {
+      Set<Var> known = onlyTested;
+      if (known == null) {
+        onlyTested = known = nullTests.get();
+      }
+      return known.contains(scan.columns().get(position)) && tuning.allows(Shortcut.NULL_TESTS);
+    };
   }
 
   /// Starts a run.

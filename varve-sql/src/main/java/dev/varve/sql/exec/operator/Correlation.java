@@ -3,6 +3,7 @@ package dev.varve.sql.exec.operator;
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.UnreadValue;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -36,7 +37,7 @@ public final class Correlation {
   public void bind(@Nullable Object[] row) {
     for (int i = 0; i < slots.length; i++) {
       if (positions[i] >= 0) {
-        slots[i].value = row[positions[i]];
+        slots[i].value = UnreadValue.read(row[positions[i]]);
       }
     }
   }

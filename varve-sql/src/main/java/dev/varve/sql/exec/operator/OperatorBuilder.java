@@ -277,7 +277,8 @@ public final class OperatorBuilder {
     Access access = scan.access();
     return new Node(
         new SourceScan(environment, access.source(scan.table()), layout, columns, operands(access))
-            .withTotals(totals.remove(scan)),
+            .withTotals(totals.remove(scan))
+            .skipping(environment.onlyTested(scan)),
         layout);
   }
 

@@ -75,11 +75,15 @@ public final class RowRecheck {
       deleted.add(scan.columns().getLast());
       return;
     }
-    environment.keep(Values.sizeOfAll(row));
     changed.add(scan.columns().getLast()); // It stands for `xmin`.
 
     for (int i = 0; i < row.length; i++) {
-      set(scan.columns().get(i), row[i]);
+      Var column = scan.columns().get(i);
+      if (read.contains(column)) {
+        Object value = environment.statement().pieces().whole(row[i]);
+        environment.keep(Values.size(value));
+        set(column, value);
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.RowSieve;
@@ -25,6 +26,7 @@ import dev.varve.sql.type.Values;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads some columns of a [RowSource] in batches that grow.
@@ -38,6 +40,7 @@ sealed class SourceScan extends Operator {
   private final Evaluator[] operands;
   private final Batch out;
   private @Nullable SegmentTotals totals;
+  private IntPredicate onlyTested = PieceReader.READS_ALL;
   private RowSource.@Nullable Request request;
   private RowSource.@Nullable Rows rows;
   private boolean @Nullable [] deferred;
@@ -82,6 +85,12 @@ sealed class SourceScan extends Operator {
     return this;
   }
 
+  /// Lets the source leave the long values of some columns unread.
+  SourceScan skipping(IntPredicate columnsOnlyTested) {
+    onlyTested = columnsOnlyTested;
+    return this;
+  }
+
   boolean abandonedIndex() {
     return abandonedIndex;
   }
@@ -116,6 +125,7 @@ sealed class SourceScan extends Operator {
     wanted = firstBatch;
     deferred = null;
     sieve = null;
+    opened.skipValues(onlyTested);
     if (totals != null) {
       opened.summarize(totals::add);
     }
@@ -145,7 +155,7 @@ sealed class SourceScan extends Operator {
       this.whole = whole;
       this.pieces = pieces;
       this.lane = lane;
-      withTotals(whole.totals);
+      withTotals(whole.totals).skipping(whole.onlyTested);
       super.counts = whole.counts;
       whole.threads = Math.max(whole.threads, lane.number + 1);
     }

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.UnreadValue;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.ObjectNames;
 import dev.varve.sql.type.SqlException;
@@ -140,9 +141,15 @@ public final class ChangeRecorder {
   }
 
   private boolean isLongAndSame(@Nullable Object[] old, @Nullable Object[] row, int column) {
-    Object before = old[column];
-    Object after = row[column];
-    if (before == null || after == null || !published.columns.get(column)) {
+    if (!published.columns.get(column)) {
+      return false;
+    }
+    if (row[column] instanceof UnreadValue kept && kept.length() > LONG_BYTES) {
+      return true;
+    }
+    Object before = UnreadValue.read(old[column]);
+    Object after = UnreadValue.read(row[column]);
+    if (before == null || after == null) {
       return false;
     }
     if (published.table.columns().get(column).type().kind() == SqlType.Kind.BYTES) {
@@ -168,8 +175,8 @@ public final class ChangeRecorder {
   }
 
   private byte @Nullable [] text(@Nullable Object[] row, int column) {
-    Object value = row[column];
-    if (value == null || !published.columns.get(column)) {
+    Object value = published.columns.get(column) ? UnreadValue.read(row[column]) : null;
+    if (value == null) {
       return null;
     }
     context.chargeScratch(

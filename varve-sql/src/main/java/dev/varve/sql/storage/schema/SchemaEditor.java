@@ -450,8 +450,7 @@ public final class SchemaEditor {
           rows.remove(
               context,
               node,
-              context.pieces().decode(table, requireNonNull(rows.writes.latest(node))),
-              false);
+              context.pieces().decode(table, requireNonNull(rows.writes.latest(node))));
         });
   }
 

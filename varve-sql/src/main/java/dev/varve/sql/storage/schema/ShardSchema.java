@@ -195,8 +195,7 @@ public final class ShardSchema {
           rows.remove(
               context,
               rows.lock(context, rows.writes, cursor.key()),
-              RowCodec.decode(table, cursor.stored()),
-              false);
+              RowCodec.decode(table, cursor.stored()));
         }
       }
     }

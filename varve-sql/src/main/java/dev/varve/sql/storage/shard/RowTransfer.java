@@ -138,7 +138,7 @@ final class RowTransfer {
         // Retention may have deleted the row since the snapshot.
         byte[] stored = rows.writes.latest(node);
         if (stored != null) {
-          rows.remove(context, node, RowCodec.decode(table, stored), false);
+          rows.remove(context, node, RowCodec.decode(table, stored));
           page.bytes(stored);
           count++;
         }

@@ -64,7 +64,7 @@ public final class Arrival {
             && Bands.ofKey(table.space(), key) == Bands.ofRow(table, row)
         : "a row is outside its band";
     if (!adds) {
-      rows.remove(context, rows.lock(context, rows.writes, key), row, false);
+      rows.remove(context, rows.lock(context, rows.writes, key), row);
       return;
     }
     if (table.primaryKey() == null) {

@@ -62,7 +62,9 @@ final class DescendantWriter {
     for (int i = 0; i < row.length; i++) {
       boolean takesDefault =
           row[i] == Column.DEFAULT && parent.table.columns().get(i).generatedSql() == null;
-      own[positions[i]] = takesDefault ? parent.defaultOf(i) : row[i];
+      if (row[i] != TableWriter.KEPT) {
+        own[positions[i]] = takesDefault ? parent.defaultOf(i) : row[i];
+      }
     }
     current.skipped =
         !current.change(

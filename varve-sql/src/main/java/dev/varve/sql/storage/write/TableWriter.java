@@ -17,10 +17,12 @@ import dev.varve.sql.storage.RowVersions;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.StatementWriter;
 import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.UnreadValue;
 import dev.varve.sql.storage.changes.ChangeRecorder;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
@@ -46,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 public final class TableWriter implements StatementWriter {
   /// Stands for a column's default in a row.
   public static final Object DEFAULT = Column.DEFAULT;
+
+  /// Stands for a column's present value in the new row of an update.
+  public static final Object KEPT = new Object();
 
   public final Table table;
   public final TableRows rows;
@@ -332,7 +337,7 @@ public final class TableWriter implements StatementWriter {
   /// Completes a new row, and returns whether it came with a value for a serial column.
   private boolean complete(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
     boolean givesNumber = rows.rules.givesNumber(row);
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.INSERT, guard);
+    rows.rules.complete(context, rows.writes, null, row, guard);
     return givesNumber;
   }
 
@@ -432,8 +437,12 @@ public final class TableWriter implements StatementWriter {
     if (node == null) {
       return false;
     }
-    Object[] old = context.lastRead(table, key);
-    skipped = !change(node, old != null ? old : requireNonNull(read(node)), row, guard, scope);
+    byte[] stored = context.lastRead(key);
+    Object[] old = stored != null ? decode(node, stored) : requireNonNull(read(node));
+    for (int i = 0; i < row.length; i++) {
+      row[i] = row[i] == KEPT ? old[i] : row[i];
+    }
+    skipped = !change(node, old, row, guard, scope);
     if (!skipped) {
       report(row);
     }
@@ -454,7 +463,7 @@ public final class TableWriter implements StatementWriter {
       return false;
     }
     if (row != null) {
-      rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
+      rows.rules.complete(context, rows.writes, old, row, guard);
       RowRules.requireSameSlot(table, old, table, row);
       rows.rules.follow(context, old, row);
       report(row);
@@ -550,12 +559,14 @@ public final class TableWriter implements StatementWriter {
     }
   }
 
+  /// Returns the latest version of a locked row, or null. It may hold [UnreadValue]s.
   public Object @Nullable [] read(Node node) {
     byte[] stored = rows.writes.latest(node);
-    if (stored == null) {
-      return null;
-    }
-    Object[] row = context.pieces().decode(table, stored);
+    return stored == null ? null : decode(node, stored);
+  }
+
+  private Object[] decode(Node node, byte[] stored) {
+    Object[] row = context.pieces().decodeLazily(table, stored);
     // Pieces that one statement both writes and deletes cannot be read afterwards.
     if (RowCodec.hasReferences(stored) && isWritten(node)) {
       context.pieces().loadAll(row);
@@ -571,7 +582,7 @@ public final class TableWriter implements StatementWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, null);
     }
-    rows.remove(context, node, old, false);
+    rows.remove(context, node, old);
     publish(old, null);
     replicate(RowOperation.DELETE, node.key, null);
     count(RowCounts.Kind.DELETED);
@@ -600,7 +611,7 @@ public final class TableWriter implements StatementWriter {
         return leave(node, old, row, guard, scope);
       }
     }
-    rows.rules.complete(context, rows.writes, row, RowRules.Purpose.UPDATE, guard);
+    rows.rules.complete(context, rows.writes, old, row, guard);
     RowRules.requireSameSlot(table, old, table, row);
     replicate(RowOperation.UPDATE, node.key, row);
     count(RowCounts.Kind.UPDATED);
@@ -636,7 +647,8 @@ public final class TableWriter implements StatementWriter {
     if (!admits(node, old, null)) {
       return false;
     }
-    rows.remove(context, node, old, false);
+    UnreadValue.readAll(row);
+    rows.remove(context, node, old);
     publish(old, null);
     if (triggers != null) {
       triggers.changed(Event.DELETE, old, null);
@@ -655,7 +667,7 @@ public final class TableWriter implements StatementWriter {
     if (foreignKeys != null) {
       foreignKeys.removeKeys(old, row);
     }
-    rows.remove(context, node, old, true);
+    List<PieceReference> longValues = rows.takeOut(context, node, old);
     byte[] key = rows.key(row, node.key);
     if (!Arrays.equals(key, node.key)) {
       RowVersions.moving(context.transaction(), node);
@@ -667,8 +679,9 @@ public final class TableWriter implements StatementWriter {
       }
       requireIdentity(Event.UPDATE);
       displaced.add(key, old, row);
+      rows.delete(longValues);
     } else {
-      rows.add(context, key, row, false);
+      rows.putBack(context, key, row, longValues);
       publish(old, row);
     }
   }
