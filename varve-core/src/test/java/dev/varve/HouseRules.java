@@ -180,6 +180,8 @@ final class HouseRules {
                   "where Background's threads are made",
                   "dev.varve.store.commit.AsyncSyncs",
                   "runs the actions of callers, which may block",
+                  "dev.varve.fs.LockRenewal",
+                  "one thread for the file locks of the process, which belong to no store's pools",
                   "dev.varve.fs.UninterruptibleIo",
                   "a thread for one call of a caller who is interrupted"));
 
@@ -201,7 +203,6 @@ final class HouseRules {
                   "dev.varve.log.SyncGroup",
                       "a loop that parks for real time and counts down what is left of it",
                   "dev.varve.fs.FaultFileSystem", "a slow device: a loop that parks for real time",
-                  "dev.varve.fs.OsDirectoryLock", "since when the lock is held, told to people",
                   "dev.varve.fs.MemoryFileSystem", "since when the lock is held, told to people"));
 
   static final Ban RANDOM =

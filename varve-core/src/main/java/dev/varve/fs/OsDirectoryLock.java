@@ -1,50 +1,58 @@
 package dev.varve.fs;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.varve.base.Nap;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.DateTimeException;
-import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// A lock on a file of the operating system.
 ///
+/// On POSIX, a process loses its lock when it closes any descriptor of the file. Varve opens the
+/// file once per process, but an application may read it, for example to zip the directory. So a
+/// process that finds the lock free also looks for the writer that the [file names][LockText]. If
+/// it cannot inspect that process, it waits for the holder's next [renewal][LockRenewal].
+///
 /// @threads safe
 final class OsDirectoryLock implements DirectoryLock {
-  /* A process loses its lock on a file when it closes any descriptor of that file, however it came
-   * by it (POSIX). So the file is opened once per process, and whoever else in this process wants
-   * the lock must be turned away before touching the file. The system properties are the one place
-   * that every copy of this class in the process sees, whatever class loader it came from. */
+  /// The system properties are the one place that every copy of this class in the process sees,
+  /// whatever its class loader.
   private static final String PROPERTY_PREFIX = "dev.varve.lock.";
 
-  /** Longer than any text that this class writes. */
-  private static final int TEXT_BYTES_MAX = 256;
+  /// The byte whose lock is renewed. The lock of those before it covers the gap meanwhile.
+  private static final long RENEWED_BYTE = Long.MAX_VALUE - 1;
 
-  /** The shared locks of this process, by property. Guards `readers`. */
+  private static final long POLL_NANOS = LockRenewal.INTERVAL_NANOS / 2;
+  private static final int POLLS = 8;
+
+  /// The shared locks of this process, by property. Guards `readers`.
   private static final Map<String, OsDirectoryLock> SHARED = new HashMap<>();
 
   private final Set<Object> readers = new HashSet<>();
   private final String property;
   private final RandomAccessFile file;
+  private final LockText text;
+  private final boolean shared;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private @Nullable FileLock renewed;
 
-  private OsDirectoryLock(String property, RandomAccessFile file) {
+  private OsDirectoryLock(String property, RandomAccessFile file, LockText text, boolean shared) {
     this.property = property;
     this.file = file;
+    this.text = text;
+    this.shared = shared;
   }
 
   static OsDirectoryLock take(Path path) throws IOException {
@@ -81,114 +89,125 @@ final class OsDirectoryLock implements DirectoryLock {
   }
 
   private static OsDirectoryLock acquire(Path path, boolean shared) throws IOException {
-    String text = "pid=" + ProcessHandle.current().pid() + "\nsince=" + now() + "\n";
+    LockText text = LockText.ofThisProcess();
     String property = PROPERTY_PREFIX + identity(path);
-    Properties held = System.getProperties();
-    if (held.putIfAbsent(property, text) instanceof String holder) {
-      throw new LockHeldException(path, parse(holder));
+    if (System.getProperties().putIfAbsent(property, text.toString()) instanceof String holder) {
+      throw held(path, LockText.parse(holder));
     }
     try {
-      return new OsDirectoryLock(property, lockedFile(path, text, shared));
-    } catch (Throwable failure) {
-      held.remove(property);
-      throw failure;
-    }
-  }
-
-  /** The time as Instant writes it, without its formatter, which takes long to load. */
-  private static String now() {
-    return LocalDateTime.now(ZoneOffset.UTC) + "Z";
-  }
-
-  /// Turns away whoever would open a file whose lock this process holds: closing it again would
-  /// drop the lock.
-  ///
-  /// @throws LockHeldException when it is so
-  static void requireNotHeldHere(Path path) throws IOException {
-    if (System.getProperties().get(PROPERTY_PREFIX + identity(path)) instanceof String holder) {
-      throw new LockHeldException(path, parse(holder));
-    }
-  }
-
-  /** The file itself, however its path is spelled. */
-  private static String identity(Path path) throws IOException {
-    Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-    return key == null ? path.toRealPath().toString() : key.toString();
-  }
-
-  private static RandomAccessFile lockedFile(Path path, String text, boolean shared)
-      throws IOException {
-    RandomAccessFile file = new RandomAccessFile(path.toString(), shared ? "r" : "rw");
-    try {
-      if (tryLock(file, shared) == null) {
-        throw new LockHeldException(path, writerOf(file));
-      }
-      if (!shared) {
-        file.setLength(0);
-        file.write(text.getBytes(StandardCharsets.UTF_8));
-      }
-      return file;
-    } catch (Throwable failure) {
-      try {
+      for (int poll = 0; ; poll++) {
+        RandomAccessFile file = new RandomAccessFile(path.toString(), shared ? "r" : "rw");
+        try {
+          OsDirectoryLock lock = new OsDirectoryLock(property, file, text, shared);
+          if (lock.tryTake(path, poll == POLLS)) {
+            return lock;
+          }
+        } catch (Throwable failure) {
+          try (file) {
+            throw failure;
+          }
+        }
         file.close();
-      } catch (IOException e) {
-        failure.addSuppressed(e);
+        Nap.of(path, POLL_NANOS);
       }
+    } catch (Throwable failure) {
+      System.getProperties().remove(property);
       throw failure;
     }
   }
 
-  private static @Nullable LockHolder writerOf(RandomAccessFile file) {
+  /// Returns false if the last writer may still renew its lock.
+  ///
+  /// @param waited whether it has had the time for that
+  private boolean tryTake(Path path, boolean waited) throws IOException {
+    if (tryLock(0, RENEWED_BYTE, shared) == null) {
+      // If only readers hold it, the text is that of an earlier writer.
+      throw held(path, tryLock(0, RENEWED_BYTE, true) == null ? readLocked() : null);
+    }
+    LockText last = LockText.read(file);
+    LockText.Presence writer = last == null ? LockText.Presence.GONE : last.presence(path);
+    renewed = tryLock(RENEWED_BYTE, 1, shared);
+    if (renewed == null || writer == LockText.Presence.PRESENT) {
+      throw held(path, writer == LockText.Presence.GONE ? null : last);
+    }
+    if (writer == LockText.Presence.UNKNOWN && !waited) {
+      return false;
+    }
+    if (!shared) {
+      file.setLength(0);
+      file.write(text.toString().getBytes(UTF_8));
+    }
+    LockRenewal.add(this);
+    return true;
+  }
+
+  private @Nullable LockText readLocked() {
     try {
-      if (tryLock(file, true) != null) {
-        // Only readers hold it, so the text is that of an earlier writer.
-        return null;
-      }
-      byte[] text = new byte[TEXT_BYTES_MAX];
-      return parse(new String(text, 0, Math.max(0, file.read(text)), StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      // Windows does not allow reading a locked file.
-      return null;
+      return LockText.read(file);
+    } catch (IOException _) {
+      return null; // Windows does not allow reading a locked file.
     }
   }
 
-  private static @Nullable FileLock tryLock(RandomAccessFile file, boolean shared)
-      throws IOException {
+  private static LockHeldException held(Path path, @Nullable LockText text) {
+    return new LockHeldException(path, text == null ? null : text.holder());
+  }
+
+  /// Takes a part of the lock again, since nothing tells whether it has been lost.
+  void renew() {
     try {
-      return file.getChannel().tryLock(0, Long.MAX_VALUE, shared);
+      if (renewed != null) {
+        renewed.release();
+      }
+      renewed = tryLock(RENEWED_BYTE, 1, shared);
+    } catch (IOException | OutOfMemoryError _) {
+      // The next round tries again.
+    }
+  }
+
+  private @Nullable FileLock tryLock(long position, long size, boolean reading) throws IOException {
+    try {
+      return file.getChannel().tryLock(position, size, reading);
     } catch (OverlappingFileLockException heldWithoutUs) {
       return null;
     }
   }
 
-  private static @Nullable LockHolder parse(String text) {
-    long pid = -1;
-    @Nullable Instant since = null;
-    for (String line : text.lines().toList()) {
-      try {
-        if (line.startsWith("pid=")) {
-          pid = Long.parseLong(line.substring(4));
-        } else if (line.startsWith("since=")) {
-          String time = line.substring(6, line.length() - 1);
-          since = LocalDateTime.parse(time).toInstant(ZoneOffset.UTC);
-        }
-      } catch (NumberFormatException | DateTimeException | StringIndexOutOfBoundsException unread) {
-        return null;
-      }
+  /// Rejects the opening of a file whose lock this process holds, since closing it would drop the
+  /// lock.
+  ///
+  /// @throws LockHeldException if it is held
+  static void requireNotHeldHere(Path path) throws IOException {
+    if (System.getProperties().get(PROPERTY_PREFIX + identity(path)) instanceof String holder) {
+      throw held(path, LockText.parse(holder));
     }
-    return pid < 0 || since == null
-        ? null
-        : new LockHolder(pid, since, pid == ProcessHandle.current().pid());
+  }
+
+  /// Names the file itself, however its path is spelled.
+  private static String identity(Path path) throws IOException {
+    Object key = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    return key == null ? path.toRealPath().toString() : key.toString();
   }
 
   @Override
   public void close() throws IOException {
     if (closed.compareAndSet(false, true)) {
-      try {
-        file.close();
+      try (file) {
+        LockRenewal.remove(this);
+        markReleased();
       } finally {
         System.getProperties().remove(property);
       }
+    }
+  }
+
+  private void markReleased() {
+    try {
+      if (!shared) {
+        file.setLength(text.released().toString().length());
+      }
+    } catch (IOException _) {
+      // The next process looks for this one, as after a crash.
     }
   }
 }

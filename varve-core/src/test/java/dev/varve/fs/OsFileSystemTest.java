@@ -1,13 +1,17 @@
 package dev.varve.fs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +72,73 @@ final class OsFileSystemTest extends FileSystemContract {
       assertEquals(0, other.waitFor());
       assertTrue(lock.toString().length() > 0);
     }
+  }
+
+  private static Process start(Class<?> program, Path lock) throws IOException {
+    return new ProcessBuilder(
+            ProcessHandle.current().info().command().orElseThrow(),
+            "-cp",
+            System.getProperty("java.class.path"),
+            program.getName(),
+            lock.toString())
+        .redirectErrorStream(true)
+        .start();
+  }
+
+  /// Takes the lock, and for each line of input reads its file, which drops it on POSIX.
+  static final class CopyingHolder {
+    private CopyingHolder() {}
+
+    public static void main(String[] args) throws Exception {
+      try (DirectoryLock _ = OsFileSystem.INSTANCE.lock(Path.of(args[0]))) {
+        do {
+          Files.readAllBytes(Path.of(args[0]));
+          System.out.println("copied");
+        } while (IO.readln() != null);
+      }
+    }
+  }
+
+  @Test
+  void a_holder_that_has_read_its_lock_file_still_keeps_others_out() throws Exception {
+    Path path = directory.resolve("LOCK");
+    Process holder = start(CopyingHolder.class, path);
+    try {
+      assertEquals("copied", holder.inputReader(StandardCharsets.UTF_8).readLine());
+      LockHeldException e =
+          assertThrows(LockHeldException.class, () -> OsFileSystem.INSTANCE.lock(path));
+      assertEquals(holder.pid(), e.holder().orElseThrow().processId());
+      assertThrows(LockHeldException.class, () -> OsFileSystem.INSTANCE.lockShared(path));
+      OsFileSystem.INSTANCE.lock(Files.copy(path, directory.resolve("COPY"))).close();
+      holder.getOutputStream().close();
+      assertEquals(0, holder.waitFor());
+    } finally {
+      holder.destroyForcibly().waitFor();
+    }
+    assertFalse(Files.readString(path).contains("open="));
+    OsFileSystem.INSTANCE.lock(path).close();
+  }
+
+  @Test
+  @Tag("slow")
+  void a_holder_in_another_container_renews_its_lock() throws Exception {
+    Path path = directory.resolve("LOCK");
+    Process holder = start(CopyingHolder.class, path);
+    try {
+      BufferedReader output = holder.inputReader(StandardCharsets.UTF_8);
+      assertEquals("copied", output.readLine());
+      String text = Files.readString(path);
+      try (var file = new RandomAccessFile(path.toFile(), "rw")) {
+        file.writeBytes(text.replaceFirst("pid:\\[\\d", "pid:[x"));
+      }
+      holder.getOutputStream().write('\n');
+      holder.getOutputStream().flush();
+      assertEquals("copied", output.readLine());
+      assertThrows(LockHeldException.class, () -> OsFileSystem.INSTANCE.lock(path));
+    } finally {
+      holder.destroyForcibly().waitFor();
+    }
+    OsFileSystem.INSTANCE.lock(path).close();
   }
 
   @Test
