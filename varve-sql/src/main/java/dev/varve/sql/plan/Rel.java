@@ -7,6 +7,7 @@ import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.table.FileRows;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -242,7 +243,14 @@ public sealed interface Rel {
       List<Scalar> rightKeys,
       Band band,
       List<Scalar> conditions)
-      implements Binary {}
+      implements Binary {
+    /// Returns the band's conditions and the others, starting with those that cannot fail.
+    public List<Scalar> allConditions() {
+      return Stream.concat(band.conditions().stream(), conditions.stream())
+          .sorted(Comparator.comparing(condition -> !Scalars.cannotFail(condition)))
+          .toList();
+    }
+  }
 
   /// The bounds that a left row of a [SortedJoin] sets for a value of the right rows.
   ///

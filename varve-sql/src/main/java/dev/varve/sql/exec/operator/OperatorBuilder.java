@@ -622,10 +622,12 @@ public final class OperatorBuilder {
   }
 
   private Node sortedJoin(Rel.SortedJoin join, Set<Var> needed) {
-    Set<Var> carried = plus(needed, join.conditions());
     Rel.Band band = join.band();
-    Node left = keyed(join.left(), Rels.concat(join.leftKeys(), band.bounds()), carried);
-    Node right = keyed(join.right(), Rels.concat(join.rightKeys(), List.of(band.point())), carried);
+    boolean mayFail = !band.conditions().stream().allMatch(Scalars::cannotFail);
+    List<Scalar> all = mayFail ? join.allConditions() : join.conditions();
+    Set<Var> carried = plus(needed, all);
+    Node left = banded(join.left(), join.leftKeys(), band.bounds(), carried, mayFail);
+    Node right = banded(join.right(), join.rightKeys(), List.of(band.point()), carried, mayFail);
     Var number = new Var("number", SqlType.BIGINT);
     List<Var> layout =
         Rels.concat(
@@ -638,12 +640,29 @@ public final class OperatorBuilder {
             right.operator,
             join.conditions().isEmpty()
                 ? null
-                : compiler(layout).compile(Scalars.join(Op.AND, join.conditions())));
+                : compiler(layout).compile(Scalars.join(Op.AND, join.conditions())),
+            mayFail ? compiler(layout).compile(Scalars.join(Op.AND, all)) : null);
     return new Node(
         band.closest()
             ? sorted(checked(rows), RowOrder.of(List.of(SortKey.ascending(number)), layout), false)
             : rows,
         layout);
+  }
+
+  /// Like [#keyed] for one side of a sorted join, whose keys are followed by its values of the
+  /// band.
+  private Node banded(
+      Rel rel, List<Scalar> keys, List<Scalar> band, Set<Var> needed, boolean mayFail) {
+    List<Scalar> leading = Rels.concat(keys, band);
+    if (!mayFail) {
+      return keyed(rel, leading, needed);
+    }
+    Node input = build(rel, plus(needed, leading));
+    List<Var> carried = among(input.layout, needed);
+    Evaluator[] values = compiler(input.layout).compileAll(Rels.<Scalar>concat(leading, carried));
+    return new Node(
+        checked(new BandValues(input.operator, values, keys.size(), leading.size())),
+        Rels.concat(List.of(new Var("failed", SqlType.BOOLEAN)), carried));
   }
 
   private Node loopJoin(Rel.LoopJoin join, Set<Var> needed) {

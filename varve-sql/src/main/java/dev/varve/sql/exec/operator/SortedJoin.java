@@ -22,6 +22,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A left row starts with its keys and bounds, and a right row with its keys and its point. The
 /// output has the other columns of both.
+///
+/// If bounds or points may fail, the first of those columns marks the rows where they did; see
+/// [BandValues]. Such rows sort first within their key, and make the join test each pair with all
+/// conditions, which raises the error if a pair reaches it.
 @NullMarked
 final class SortedJoin extends Operator {
   private static final int RETIRED_MARKS_MAX = 1 << 20;
@@ -33,6 +37,10 @@ final class SortedJoin extends Operator {
   private final Operator left;
   private final Operator right;
   private final @Nullable Evaluator condition;
+
+  /// The condition together with those of the band, or null if the latter cannot fail.
+  private final @Nullable Evaluator allConditions;
+
   private final RowOrder order;
   private final RowOrder keys;
   private final int keyCount;
@@ -43,6 +51,9 @@ final class SortedJoin extends Operator {
   private @Nullable Batch outer;
   private int outerRow;
   private boolean outerMatched;
+
+  /// Whether the left row is paired with all right rows of its key.
+  private boolean ignoresBand;
 
   /// The first right row that can still match.
   private long start;
@@ -60,7 +71,8 @@ final class SortedJoin extends Operator {
       Rel.SortedJoin join,
       Operator left,
       Operator right,
-      @Nullable Evaluator condition) {
+      @Nullable Evaluator condition,
+      @Nullable Evaluator allConditions) {
     super(
         Rels.concat(
             left.types.subList(
@@ -68,6 +80,7 @@ final class SortedJoin extends Operator {
             right.types.subList(join.leftKeys().size() + 1, right.types.size())));
     this.workspace = workspace;
     this.condition = condition;
+    this.allConditions = allConditions;
     type = join.type();
     mirrored = type.mirrored();
     band = join.band();
@@ -78,7 +91,8 @@ final class SortedJoin extends Operator {
     order =
         new RowOrder(
             IntStream.rangeClosed(0, keyCount)
-                .mapToObj(i -> new RowOrder.Key(i, i == keyCount && band.descending(), false))
+                .mapToObj(
+                    i -> new RowOrder.Key(i, i == keyCount && band.descending(), i == keyCount))
                 .toList());
     this.left = new Pipes.Sort(workspace, left, order, null);
     this.right = new Pipes.Sort(workspace, right, order, null);
@@ -125,14 +139,13 @@ final class SortedJoin extends Operator {
   /// Adds at most one row.
   private void step(Batch bounds) {
     if (candidate < 0) {
-      if (hasNull(bounds)) {
+      ignoresBand = hasFailed(bounds, leftStart, outerRow);
+      if (hasNull(bounds, ignoresBand ? keyCount : leftStart)) {
         nextOuter(bounds);
         return;
       }
       PagedRows.Page page = page(start);
-      if (page != null
-          && order.compare(page.rows(), page.index(start), bounds, outerRow)
-              < (band.from().inclusive() ? 0 : 1)) {
+      if (page != null && precedes(page.rows(), page.index(start), bounds)) {
         retire();
         return;
       }
@@ -148,7 +161,8 @@ final class SortedJoin extends Operator {
       return;
     }
     emit(bounds, page.rows(), page.index(candidate));
-    boolean matches = condition == null || Boolean.TRUE.equals(condition.value(out, out.size - 1));
+    Evaluator test = ignoresBand ? allConditions : condition;
+    boolean matches = test == null || Boolean.TRUE.equals(test.value(out, out.size - 1));
     out.size -= matches && type.returnsPairs() ? 0 : 1;
     outerMatched |= matches;
     if (matches && tracksRight) {
@@ -157,8 +171,22 @@ final class SortedJoin extends Operator {
     candidate++;
   }
 
-  private boolean hasNull(Batch bounds) {
-    for (int i = 0; i < leftStart; i++) {
+  private boolean hasFailed(Batch rows, int flag, int row) {
+    return allConditions != null && rows.columns[flag].longs[row] != 0;
+  }
+
+  /// Returns whether the first right row can match neither the left row nor a later one.
+  private boolean precedes(Batch points, int row, Batch bounds) {
+    if (ignoresBand || hasFailed(points, keyCount + 1, row)) {
+      int sign = keys.compare(points, row, bounds, outerRow);
+      ignoresBand |= sign == 0;
+      return sign < 0;
+    }
+    return order.compare(points, row, bounds, outerRow) < (band.from().inclusive() ? 0 : 1);
+  }
+
+  private boolean hasNull(Batch bounds, int columns) {
+    for (int i = 0; i < columns; i++) {
       if (bounds.columns[i].nulls[outerRow]) {
         return true;
       }
@@ -167,11 +195,11 @@ final class SortedJoin extends Operator {
   }
 
   private boolean isWithin(Batch points, int row, Batch bounds) {
-    if (points.columns[keyCount].nulls[row] || keys.compare(points, row, bounds, outerRow) != 0) {
+    if (keys.compare(points, row, bounds, outerRow) != 0) {
       return false;
     }
     Access.Bound to = band.to();
-    if (to == null) {
+    if (to == null || ignoresBand) {
       return true;
     }
     int sign =

@@ -76,8 +76,8 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
     return null;
   }
 
-  /// Both sides are computed for all rows, so no other condition can guard them. A sum fails only
-  /// at the ends of its type's range.
+  /// Both sides are computed for all rows, and one that fails is paired with every row of its key.
+  /// That must be rare, and a sum fails only at the ends of its type's range.
   private static boolean isSafe(Scalar value) {
     return (value.is(Op.ADD) || value.is(Op.SUBTRACT) || value.is(Op.MULTIPLY))
         ? value.args().stream().allMatch(SortedJoins::isSafe)
