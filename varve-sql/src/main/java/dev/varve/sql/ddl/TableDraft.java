@@ -279,12 +279,19 @@ final class TableDraft {
   /// Adds a nullable column without a default.
   void addColumn(Name column, SqlType type) {
     requireNewColumn(column);
-    if (columns.size() == Table.COLUMNS_MAX) {
-      throw error(
-          SqlState.TOO_MANY_COLUMNS,
-          "column",
-          column,
-          "exceeds the limit of " + Table.COLUMNS_MAX + " columns");
+    // A dropped column keeps its slot, and one byte in each row.
+    if (slots >= Table.COLUMNS_MAX) {
+      SqlException error =
+          error(
+              SqlState.TOO_MANY_COLUMNS,
+              "column",
+              column,
+              "exceeds the limit of " + Table.COLUMNS_MAX + " columns");
+      throw slots == columns.size()
+          ? error
+          : error.withHint(
+              "Dropped columns count too. Copy the rows to a table created with (LIKE ... INCLUDING"
+                  + " ALL).");
     }
     columns.add(new Column(column.text(), type, slots++));
   }

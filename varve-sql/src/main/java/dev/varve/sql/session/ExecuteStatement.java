@@ -2,9 +2,12 @@ package dev.varve.sql.session;
 
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Statement;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -48,14 +51,18 @@ final class ExecuteStatement {
 
   private static @Nullable Object[] arguments(
       Session session, Statement.Execute execute, Command target, Cancellation cancellation) {
-    Command arguments = session.commands.named.arguments(execute);
-    if (arguments == null) {
-      return new Object[0];
+    List<@Nullable Object> values = new ArrayList<>();
+    List<ResultColumn> columns = new ArrayList<>();
+    for (String query : session.commands.named.arguments(execute)) {
+      try (SqlResult result =
+          session.dispatch(session.commands.prepare(query), new Object[0], cancellation, null)) {
+        Collections.addAll(values, PreparedStatements.onlyRow(result));
+        columns.addAll(result.columns());
+      }
     }
-    try (SqlResult result = session.dispatch(arguments, new Object[0], cancellation, null)) {
-      @Nullable Object[] row = PreparedStatements.onlyRow(result);
-      return session.run(
-          context -> PreparedStatements.convert(row, result.columns(), target, context));
-    }
+    return values.isEmpty()
+        ? new Object[0]
+        : session.run(
+            context -> PreparedStatements.convert(values.toArray(), columns, target, context));
   }
 }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// The statements that a session has named with `PREPARE`. A rollback does not affect them.
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /// @threads the holder of the session's monitor
 final class PreparedStatements {
   private static final int BASE_BYTES = 1024;
+
+  /// A statement may have more parameters than a query has columns.
+  private static final int VALUES_PER_QUERY = 1024;
 
   private final Commands commands;
   private final SqlMemory.Account memory;
@@ -60,10 +64,9 @@ final class PreparedStatements {
           "prepared statement " + Names.quote(name) + " already exists");
     }
     List<SqlType> types = new ArrayList<>();
-    if (!prepare.types().isEmpty()) {
-      Command casts =
-          select(prepare.types().stream().map(type -> "CAST(NULL AS " + type + ")").toList());
-      describer.apply(casts, List.of()).columns().stream()
+    for (String casts :
+        queries(prepare.types().stream().map(type -> "CAST(NULL AS " + type + ")").toList())) {
+      describer.apply(commands.prepare(casts), List.of()).columns().stream()
           .map(ResultColumn::type)
           .forEach(types::add);
     }
@@ -148,8 +151,8 @@ final class PreparedStatements {
     return command;
   }
 
-  /// Returns the query whose one row holds the arguments of `EXECUTE`, or null if it has none.
-  @Nullable Command arguments(Statement.Execute execute) {
+  /// Returns the queries whose single rows, one after another, hold the arguments of `EXECUTE`.
+  List<String> arguments(Statement.Execute execute) {
     List<SqlType> types = require(execute.name()).fixedTypes();
     if (types.size() != execute.arguments().size()) {
       throw new SqlException(
@@ -158,11 +161,14 @@ final class PreparedStatements {
               .formatted(
                   Names.quote(execute.name().text()), types.size(), execute.arguments().size()));
     }
-    return types.isEmpty() ? null : select(execute.arguments());
+    return queries(execute.arguments());
   }
 
-  private Command select(List<String> values) {
-    return commands.prepare("SELECT " + String.join(", ", values));
+  private static List<String> queries(List<String> values) {
+    return values.stream()
+        .gather(Gatherers.windowFixed(VALUES_PER_QUERY))
+        .map(some -> "SELECT " + String.join(", ", some))
+        .toList();
   }
 
   /// Returns the command that `EXECUTE` runs.

@@ -141,3 +141,10 @@ INSERT INTO t (a, a[1]) VALUES ('{1}', 2) => error 42701
 INSERT INTO t (a[1], a[2]) VALUES (1) => error 42601
 INSERT INTO t (p.nothing) VALUES (1) => error 42703
 INSERT INTO t (id[1]) VALUES (1) => error 42804
+
+## dropped columns count toward the limit
+DO $$BEGIN EXECUTE format('CREATE TABLE t (%s)', (SELECT string_agg('c' || n || ' int', ',') FROM generate_series(1, 1599) n)); END$$ => ok
+ALTER TABLE t DROP c1, ADD last int => ok
+ALTER TABLE t DROP c2, ADD beyond int => error 54011
+CREATE TABLE copy (LIKE t INCLUDING ALL) => ok
+ALTER TABLE copy ADD beyond int => ok

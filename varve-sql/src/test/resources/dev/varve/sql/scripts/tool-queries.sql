@@ -74,3 +74,13 @@ CREATE TABLE shelf (letters span, EXCLUDE USING gist (letters WITH &&)) => ok
 INSERT INTO shelf VALUES ('[a,F)'), ('[f,M)') => ok 2
 INSERT INTO shelf VALUES ('[B,c)') => error 23P01
 SELECT letters FROM shelf WHERE letters @> 'G'::citext AND letters = '[F,m)' => [f,M)
+
+## Properties of access methods and indexes
+SELECT amname, string_agg(p, ' ' ORDER BY p) FROM pg_am, unnest('{can_order,can_unique,can_multi_col,CAN_EXCLUDE,can_include}'::text[]) p WHERE oid < 5000 AND pg_indexam_has_property(oid, p) GROUP BY 1 ORDER BY 1 => brin|can_multi_col; btree|CAN_EXCLUDE can_include can_multi_col can_order can_unique; gin|can_multi_col; gist|CAN_EXCLUDE can_include can_multi_col; hash|CAN_EXCLUDE; spgist|CAN_EXCLUDE can_include
+SELECT pg_indexam_has_property(405, 'can_order'), pg_indexam_has_property(403, 'asc'), pg_indexam_has_property(2, 'can_order'), pg_indexam_has_property(1, 'can_order') => f|NULL|NULL|NULL
+CREATE TABLE t (id int PRIMARY KEY, tags int[], r int4range) => ok
+CREATE INDEX by_tags ON t USING gin (tags) => ok
+CREATE INDEX by_range ON t USING gist (r) => ok
+CREATE INDEX by_hash ON t USING hash (id) => ok
+SELECT i, array_agg(pg_index_has_property(i::regclass, p) ORDER BY p) FROM unnest('{t,t_pkey,by_tags,by_range,by_hash}'::text[]) i, unnest('{backward_scan,bitmap_scan,can_order,clusterable,index_scan}'::text[]) p GROUP BY 1 ORDER BY 1 => by_hash|{t,t,NULL,f,t}; by_range|{f,t,NULL,t,t}; by_tags|{f,t,NULL,f,f}; t|{NULL,NULL,NULL,NULL,NULL}; t_pkey|{t,t,NULL,t,t}
+SELECT age(datfrozenxid) >= 0 FROM pg_database WHERE datname = current_database() => t

@@ -3,7 +3,6 @@ package dev.varve.sql.function.information;
 import static dev.varve.sql.function.ScalarFunction.Trait.STABLE;
 
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.Table;
@@ -11,7 +10,6 @@ import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.Builtins;
 import dev.varve.sql.syntax.RoutineCommand;
 import dev.varve.sql.type.ObjectId;
-import dev.varve.sql.type.TextCase;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -43,10 +41,7 @@ final class RelationFunctions {
         "_pg_identity_sequence(bigint, bigint) oid", RelationFunctions::identitySequence, STABLE);
     table.add(
         "_pg_index_position(bigint, bigint) integer", RelationFunctions::indexPosition, STABLE);
-    table.add(
-        "pg_index_column_has_property(regclass, bigint, text) boolean",
-        RelationFunctions::partProperty,
-        STABLE);
+    IndexProperties.addTo(table);
     table.add(
         "pg_relation_filenode(regclass) oid",
         a ->
@@ -126,31 +121,6 @@ final class RelationFunctions {
     return column != null && column.isIdentity() && column.sequenceId() != 0
         ? Oids.of(column.sequenceId())
         : null;
-  }
-
-  private static @Nullable Object partProperty(Arguments a) {
-    PgRelation relation = find(a);
-    Index index = relation == null ? null : relation.index();
-    if (relation == null
-        || index == null
-        || a.integer(1) < 1
-        || a.integer(1) > relation.columns().size()) {
-      return null;
-    }
-    int part = (int) a.integer(1) - 1;
-    boolean key = part < index.columns().size();
-    boolean btree = index.isOrdered() && index.shape().method() == null;
-    return switch (TextCase.lower(a.text(2))) {
-      case "asc" -> key ? btree && !index.descending().get(part) : null;
-      case "desc" -> key ? btree && index.descending().get(part) : null;
-      case "nulls_first" -> key ? btree && index.nullsFirst(part) : null;
-      case "nulls_last" -> key ? btree && !index.nullsFirst(part) : null;
-      case "orderable" -> key && btree;
-      case "returnable" -> btree;
-      case "search_array", "search_nulls" -> key ? btree : null;
-      case "distance_orderable" -> key && index.kind().equals("vector");
-      default -> null;
-    };
   }
 
   private static @Nullable Object indexPosition(Arguments a) {
