@@ -2,6 +2,7 @@ package dev.varve.sql.exec;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Index;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.exec.operator.Correlation;
@@ -285,6 +286,7 @@ final class Changes {
     Correlation excluded = new Correlation(environment, read, upsert.excluded());
     Evaluator condition = builder.constants(List.of(upsert.condition()))[0];
     Predicate<byte[]> update = update(target, upsert.row());
+    boolean assignsKey = assignsKey(target, upsert.row());
     Consumer<@Nullable Object[]> guard = checks.guard(Command.Stage.INSERT, stored);
     return () -> {
       @Nullable Object[] row = Evaluator.values(values);
@@ -315,10 +317,28 @@ final class Changes {
       StatementContext context = environment.statement();
       context.onChange = StatementContext.OnChange.ACCEPT;
       try {
+        if (assignsKey) {
+          writer(target).lockKeys(conflict);
+        }
         return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
       } finally {
         context.onChange = StatementContext.OnChange.RESTART;
       }
     };
+  }
+
+  /// Returns whether a new row assigns a column to which a foreign key could refer.
+  private static boolean assignsKey(Rel.Scan target, List<Scalar> row) {
+    for (Index index : row.isEmpty() ? List.<Index>of() : target.table().indexes()) {
+      for (int position : index.isKey() ? index.columns() : List.<Integer>of()) {
+        Var column = target.columns().get(position);
+        Scalar value = row.get(position);
+        // A shard's copy of a plan has no marks.
+        if (column.isAssigned() || !(value.equals(column) || value.equals(KeptColumns.KEPT))) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 }

@@ -16,7 +16,7 @@ import java.util.Set;
 /// Leaves the columns that an update does not assign to its writer, which takes them from the
 /// locked row. The scan then need not read them.
 final class KeptColumns {
-  private static final Scalar KEPT = new Scalar.Constant(TableWriter.KEPT, SqlType.NULL);
+  static final Scalar KEPT = new Scalar.Constant(TableWriter.KEPT, SqlType.NULL);
 
   private final Command command;
   private final Tuning tuning;

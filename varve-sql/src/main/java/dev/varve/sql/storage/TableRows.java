@@ -121,7 +121,7 @@ public final class TableRows {
   }
 
   /// An index that is not ready can be dropped while transactions that know it are open.
-  private boolean isDormant(Index index) {
+  boolean isDormant(Index index) {
     if (index.ready()) {
       return false;
     }
@@ -273,13 +273,21 @@ public final class TableRows {
     throw new RowChanged(table, row);
   }
 
-  /// Locks a key that a new row needs. With a fixed snapshot, it must have the same value as then.
+  /// Locks a key that a new row needs. With a fixed snapshot, it must have the same value as then,
+  /// unless its row has been deleted.
   private Node lockNew(StatementContext context, WriteSet set, byte[] key) {
     Node node = set.space.lock(set, key, WriteSet.WRITE);
-    if (transaction.hasFixedSnapshot() && hasOtherValue(context, node)) {
+    if (transaction.hasFixedSnapshot()
+        && hasOtherValue(context, node)
+        && !hideOwner(context, node)) {
       throw transaction.conflict();
     }
     return node;
+  }
+
+  private boolean hideOwner(StatementContext context, Node key) {
+    byte[] row = key.set == writes ? key.key : context.view.get(key.set.space.space, key.key);
+    return row != null && key.set.latest(key) == null && DeletedRows.hide(context, this, row);
   }
 
   private static boolean hasOtherValue(StatementContext context, Node node) {
@@ -497,11 +505,11 @@ public final class TableRows {
     }
   }
 
-  private @Nullable DerivedKind derivedKind(Index index) {
+  @Nullable DerivedKind derivedKind(Index index) {
     return index.isOrdered() ? null : transaction.store.derivedKind(index.kind());
   }
 
-  private void recordChange(Index index, byte[] rowKey) {
+  void recordChange(Index index, byte[] rowKey) {
     Objects.requireNonNull(derivedKind(index)).requireAvailable(index);
     WriteSet set = writes(index);
     transaction.write(

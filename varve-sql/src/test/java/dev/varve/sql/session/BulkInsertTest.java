@@ -64,11 +64,27 @@ class BulkInsertTest {
   }
 
   @Test
-  void a_key_deleted_after_the_snapshot_is_a_conflict() {
+  void a_key_deleted_after_the_snapshot_can_be_taken() {
     Session loader = database.session();
     List.of(TABLE, insert(900, 900, 1), "BEGIN ISOLATION LEVEL REPEATABLE READ", "TABLE t")
         .forEach(sql -> run(loader, sql));
     run(database.session(), "DELETE FROM t");
+    run(loader, insert(1, 1000, 1));
+    run(loader, "COMMIT");
+    assertEquals("1000", outcome(loader, "SELECT count(*) FROM t"));
+    assertEquals("900", outcome(loader, "SELECT id FROM t WHERE name = md5('900')"));
+  }
+
+  @Test
+  void a_key_that_a_row_gave_up_after_the_snapshot_is_a_conflict() {
+    Session loader = database.session();
+    List.of(
+            TABLE,
+            "INSERT INTO t VALUES (-1, md5('900'))",
+            "BEGIN ISOLATION LEVEL REPEATABLE READ",
+            "TABLE t")
+        .forEach(sql -> run(loader, sql));
+    run(database.session(), "UPDATE t SET name = 'other'");
     fails("40001", loader, insert(1, 1000, 1));
   }
 

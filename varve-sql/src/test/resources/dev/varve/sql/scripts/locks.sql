@@ -249,3 +249,74 @@ DISCARD ALL => ok
 b: SELECT pg_try_advisory_xact_lock(5) => t
 SELECT count(*) FILTER (WHERE pg_try_advisory_xact_lock(n)) FROM generate_series(100, 150) n => 51
 b: SELECT pg_try_advisory_xact_lock(150) => t
+
+## A clause may name a subquery without a table
+CREATE TABLE t (id int PRIMARY KEY) => ok
+INSERT INTO t VALUES (1) => ok 1
+CREATE VIEW one AS SELECT 1 AS n => ok
+BEGIN => ok
+SELECT * FROM t, (SELECT 2) s FOR UPDATE OF s => 1|2
+SELECT * FROM t, (VALUES (2)) s FOR UPDATE OF s => 1|2
+SELECT * FROM t, LATERAL (SELECT id + 1) s FOR SHARE OF s => 1|2
+SELECT * FROM t, (SELECT * FROM generate_series(2, 2)) s FOR UPDATE OF s => 1|2
+SELECT * FROM t, one FOR UPDATE OF one => 1|1
+WITH w AS (SELECT 2) SELECT * FROM t, (SELECT * FROM w) s FOR UPDATE OF s => 1|2
+b: SELECT * FROM t FOR UPDATE NOWAIT => 1
+SELECT * FROM t, (SELECT 2) s FOR UPDATE OF s, t => 1|2
+b: SELECT * FROM t FOR UPDATE NOWAIT => error 55P03
+SELECT * FROM t, generate_series(1, 2) f FOR UPDATE OF f => error 0A000
+ROLLBACK => ok
+
+## DO UPDATE locks the key if it assigns one of its columns
+CREATE TABLE t (id int PRIMARY KEY, code int UNIQUE, n int) => ok
+CREATE TABLE child (code int REFERENCES t (code)) => ok
+INSERT INTO t VALUES (1, 1, 0), (2, 2, 0), (3, 3, 0), (4, 4, 0) => ok 4
+BEGIN => ok
+INSERT INTO t VALUES (1) ON CONFLICT (id) DO UPDATE SET n = 1 => ok 1
+INSERT INTO t VALUES (2) ON CONFLICT (id) DO UPDATE SET id = excluded.id => ok 1
+INSERT INTO t VALUES (3) ON CONFLICT (id) DO UPDATE SET code = 3 WHERE false => ok
+b: SELECT id FROM t ORDER BY id FOR KEY SHARE SKIP LOCKED => 1; 4
+b: INSERT INTO child VALUES (1) => ok 1
+b: INSERT INTO child VALUES (3) => @blocks
+COMMIT => ok
+b: ... => ok 1
+BEGIN => ok
+UPDATE t SET n = 5 WHERE id = 4 => ok 1
+b: INSERT INTO t VALUES (4) ON CONFLICT (id) DO UPDATE SET id = 4, n = t.n + 1 RETURNING n => @blocks
+COMMIT => ok
+b: ... => 6
+
+## A fixed snapshot can take the key of a row that was deleted since
+# From here not under COLUMNS, SEGMENTS: a column table reports a serialization failure
+CREATE TABLE t (id int PRIMARY KEY, code int UNIQUE, n int) => ok
+CREATE INDEX ON t (n) => ok
+INSERT INTO t VALUES (1, 1, 1), (2, 2, 2), (3, 3, 3), (4, 4, 4) => ok 4
+BEGIN ISOLATION LEVEL REPEATABLE READ => ok
+SELECT count(*) FROM t => 4
+b: BEGIN => ok
+b: DELETE FROM t => ok 4
+INSERT INTO t VALUES (1, 10, 10) ON CONFLICT DO NOTHING => @blocks
+b: COMMIT => ok
+... => ok 1
+INSERT INTO t VALUES (20, 2, 20) ON CONFLICT (code) DO NOTHING => ok 1
+INSERT INTO t VALUES (3, 3, 30) ON CONFLICT (id) DO UPDATE SET n = 0 => ok 1
+SAVEPOINT s => ok
+INSERT INTO t VALUES (4, 40, 40) => ok 1
+ROLLBACK TO s => ok
+SELECT * FROM t WHERE n >= 4 ORDER BY n => 4|4|4; 1|10|10; 20|2|20; 3|3|30
+SELECT * FROM t WHERE n = 1 AND code = 10 => (no rows)
+COMMIT => ok
+SELECT * FROM t ORDER BY n => 1|10|10; 20|2|20; 3|3|30
+SELECT count(*) FROM t => 3
+BEGIN ISOLATION LEVEL SERIALIZABLE => ok
+SELECT 1 => 1
+b: UPDATE t SET id = 2, code = 12 WHERE id = 1 => ok 1
+INSERT INTO t VALUES (1, 11, 11) ON CONFLICT DO NOTHING => ok 1
+COMMIT => ok
+SELECT * FROM t ORDER BY n => 2|12|10; 1|11|11; 20|2|20; 3|3|30
+BEGIN ISOLATION LEVEL REPEATABLE READ => ok
+SELECT 1 => 1
+b: UPDATE t SET id = 4 WHERE id = 1 => ok 1
+INSERT INTO t VALUES (1, 13, 13) => ok 1
+  differs (still exists under other keys) => error 40001
+ROLLBACK => ok

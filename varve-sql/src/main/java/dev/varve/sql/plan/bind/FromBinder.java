@@ -48,6 +48,13 @@ final class FromBinder {
   /// Binds an entry; `preceding` holds the columns that a lateral entry may read.
   Source bind(Query.From from, Scope outer, List<Field> preceding) {
     Source source = entry(from, outer, preceding);
+    if (from instanceof Query.Functions
+        || (from instanceof Query.Named && source.plan instanceof Rel.CommonScan)) {
+      binder.locking.unnameable.add(source.plan);
+    } else {
+      // A subquery may have the same plan as its only entry.
+      binder.locking.unnameable.remove(source.plan);
+    }
     if (binder.meanings != null) {
       binder.meanings.note(from, source.fields);
     }

@@ -35,6 +35,9 @@ final class RowLocking {
   /// The aliases that name a join.
   final Set<String> joins = new HashSet<>();
 
+  /// The plans of the functions and `WITH` queries in `FROM`, which a clause may not name.
+  final Set<Rel> unnameable = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
   private final RowPolicies policies;
   private final Binder binder;
   private boolean used;
@@ -161,7 +164,6 @@ final class RowLocking {
       binder.strict.reject(
           SqlState.FEATURE_NOT_SUPPORTED, "FOR UPDATE cannot be applied to a join");
     }
-    int before = scans.size();
     if (wanted.isEmpty() || wanted.contains(alias)) {
       Rels.visit(
           rel,
@@ -173,7 +175,7 @@ final class RowLocking {
             }
           });
     }
-    if (wanted.contains(alias) && scans.size() == before) {
+    if (wanted.contains(alias) && unnameable.contains(rel)) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, Names.quote(alias) + " has no table rows to lock");
     }

@@ -97,7 +97,7 @@ public final class RowLocks {
       transaction.unlockAfter(before);
       return false;
     }
-    if (changed) {
+    if (changed && context.onChange != StatementContext.OnChange.ACCEPT) {
       rows.reportChange(context, node, before);
     }
     return true;

@@ -24,6 +24,7 @@ import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
 import dev.varve.sql.txn.RowCounts;
@@ -61,6 +62,7 @@ public final class TableWriter implements StatementWriter {
   boolean routed;
 
   private @Nullable DisplacedRows displaced;
+  private @Nullable RowLocks keyLocks;
   private final @Nullable Duplicates duplicates;
   private final @Nullable ForeignKeys foreignKeys;
   private final @Nullable Triggers triggers;
@@ -300,6 +302,14 @@ public final class TableWriter implements StatementWriter {
     }
     add(row, givesNumber);
     return null;
+  }
+
+  /// Locks the row of a conflict as `FOR UPDATE` does, which also keeps out references to its keys.
+  public void lockKeys(RowConflict conflict) {
+    if (keyLocks == null) {
+      keyLocks = new RowLocks(context, table, Locking.Strength.UPDATE, Locking.Policy.WAIT);
+    }
+    var _ = keyLocks.lock(conflict.key());
   }
 
   /// Inserts a row and returns true, unless it collides in one of the indexes. A collision leaves
