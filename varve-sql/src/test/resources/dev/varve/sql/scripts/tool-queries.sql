@@ -14,6 +14,9 @@ SELECT id FROM t WHERE xmin = pg_current_xact_id()::xid => 3
 ROLLBACK => ok
 SELECT count(t.xmin) FROM generate_series(1, 5) i LEFT JOIN t ON id = i => 2
 SELECT xmin IS NOT NULL FROM pg_class WHERE relname = 't' => t
+SELECT count(c.xmin), count(n.xmin), count(a.xmin) FROM pg_class c JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace JOIN pg_attribute a ON attrelid = c.oid AND attnum = 1 WHERE relname = 't' => 1|1|1
+SELECT count(d.xmin) FROM pg_class c LEFT JOIN pg_description d ON objoid = c.oid WHERE relname = 't' => 0
+SELECT s.xmin FROM (SELECT relname FROM pg_class) s => error 42703
 
 ## Snapshots
 CREATE TABLE outbox (tx xid8 DEFAULT pg_current_xact_id()) => ok

@@ -92,7 +92,6 @@ final class FromBinder {
             relation.renamed(table.columns()));
     Rel.Scan scan = binder.policies.scanOf(source.plan);
     return scan != null
-            && !scan.table().isVirtual()
             && binder.expanded.stream().noneMatch(view -> view.getValue() == source.plan)
         ? new Source(
             table.only() && scan.table().isPartitioned()

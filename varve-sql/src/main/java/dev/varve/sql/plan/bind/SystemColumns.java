@@ -74,7 +74,7 @@ public final class SystemColumns {
     for (Scope level : scope.chain()) {
       Map<Object, Scope.Field> tables = new HashMap<>();
       for (Scope.Field field : level.fields) {
-        if ((field.scan() != null || (name.name().equals("xmin") && isSystemTable(field)))
+        if ((isSystemTable(field) ? name.name().equals("xmin") : field.scan() != null)
             && (name.table() == null || name.table().equals(field.table()))) {
           tables.putIfAbsent(
               field.scan() == null ? field.table() : field.scan().columns().getLast(), field);
@@ -96,7 +96,7 @@ public final class SystemColumns {
 
   private static boolean isSystemTable(Scope.Field field) {
     Table table = field.column().table();
-    return table != null && table.isVirtual() && field.schema() != null;
+    return table != null && table.isVirtual() && (field.schema() != null || field.scan() != null);
   }
 
   private static Scalar transactionId(String name, List<Scalar> key, ScalarFunction.Body body) {
@@ -139,7 +139,12 @@ public final class SystemColumns {
   private static Scalar of(Scope scope, Scope.Field field, String name) {
     if (name.equals("xmin") && isSystemTable(field)) {
       Table table = requireNonNull(field.column().table());
-      return transactionId("<xmin>", List.of(), a -> a.context().session().writerOf(table, null));
+      // A catalog's first column is null only where an outer join has added the row.
+      Var first = field.scan() == null ? field.column() : field.scan().columns().getFirst();
+      return transactionId(
+          "<xmin>",
+          first.isPadded() ? List.of(first) : List.of(),
+          a -> a.context().session().writerOf(table, null));
     }
     Rel.Scan scan = requireNonNull(field.scan());
     if (name.startsWith("xm")
