@@ -30,11 +30,11 @@ public final class Streaming {
 
   /// Returns whether an expression's result may be streamed.
   public static boolean mayYield(Scalar scalar) {
-    return scalar.type().kind() == SqlType.Kind.BYTES
-        && (scalar instanceof Var column
+    // The type comes last, because a stored query without columns has none.
+    return (scalar instanceof Var column
             ? column.table() == null || column.ordinal() != Table.ROW_KEY
-            : scalar instanceof Scalar.Parameter
-                || (scalar.is(Op.CAST) && mayYield(scalar.arg(0))));
+            : scalar instanceof Scalar.Parameter || (scalar.is(Op.CAST) && mayYield(scalar.arg(0))))
+        && scalar.type().kind() == SqlType.Kind.BYTES;
   }
 
   private static boolean areArrays(List<? extends Scalar> values) {

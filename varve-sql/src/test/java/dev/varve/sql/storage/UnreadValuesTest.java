@@ -168,6 +168,7 @@ class UnreadValuesTest {
         INSERT INTO child VALUES (0, repeat('v', 2500), repeat('w', 2600))
         UPDATE parent SET n = 1 RETURNING length(v) => 2500
         SELECT n, length(v), length(w) FROM child => 1,2500,2600
+        WITH none AS MATERIALIZED (SELECT FROM t) SELECT length(v) FROM child, none => 2500
         """);
   }
 }
