@@ -254,6 +254,8 @@ public final class ClusterNode implements AutoCloseable {
             task.run();
           } catch (StoreClosedException e) {
             LOG.log(System.Logger.Level.DEBUG, "A store is being replaced", e);
+          } catch (OutOfMemoryError _) {
+            // The heap is usually full only briefly, and the next tick repeats the work.
           } catch (RuntimeException | Error e) {
             halt(e);
           }

@@ -1,5 +1,6 @@
 package dev.varve.sync;
 
+import dev.varve.sql.monitor.PeriodicTask;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -51,7 +52,7 @@ final class PgLink implements Link {
     properties.setProperty("hostRecheckSeconds", "0");
     properties.setProperty("targetServerType", url.contains(",") ? "primary" : "any");
     watchdog.scheduleWithFixedDelay(
-        () -> pace.abortIfStalled(timeout.toNanos()), 1, 1, TimeUnit.SECONDS);
+        new PeriodicTask(() -> pace.abortIfStalled(timeout.toNanos())), 1, 1, TimeUnit.SECONDS);
   }
 
   @Override

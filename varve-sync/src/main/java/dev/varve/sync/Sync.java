@@ -85,10 +85,14 @@ public final class Sync implements AutoCloseable {
     long checked = System.nanoTime() - LOSS_REPORT_NANOS;
     try {
       for (long wait = 0; !closing.await(wait, TimeUnit.NANOSECONDS); ) {
-        wait = locked(true, sender::step);
-        if (System.nanoTime() - checked >= LOSS_REPORT_NANOS) {
-          checked = System.nanoTime();
-          status().forEach(table -> report(table, earlier.put(table.table(), table)));
+        try {
+          wait = locked(true, sender::step);
+          if (System.nanoTime() - checked >= LOSS_REPORT_NANOS) {
+            checked = System.nanoTime();
+            status().forEach(table -> report(table, earlier.put(table.table(), table)));
+          }
+        } catch (OutOfMemoryError _) {
+          wait = TimeUnit.SECONDS.toNanos(1); // The heap is usually full only for a moment.
         }
       }
     } catch (InterruptedException | StoreClosedException _) {

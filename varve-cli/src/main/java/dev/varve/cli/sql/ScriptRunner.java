@@ -2,6 +2,7 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.text.Amounts;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.script.ScriptCopy;
 import dev.varve.sql.script.ScriptLines;
 import dev.varve.sql.session.Command;
@@ -49,7 +50,9 @@ public final class ScriptRunner implements AutoCloseable {
     this.format = format;
     display = new Display(console, format);
     commands = new ShellCommands(this, console, display);
-    var _ = watcher.scheduleWithFixedDelay(this::cancelIfAsked, 50, 50, TimeUnit.MILLISECONDS);
+    var _ =
+        watcher.scheduleWithFixedDelay(
+            new PeriodicTask(this::cancelIfAsked), 50, 50, TimeUnit.MILLISECONDS);
   }
 
   private void cancelIfAsked() {

@@ -7,6 +7,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
@@ -57,7 +58,9 @@ record ResultFile(Path file, String format) {
               session.cancel();
             }
           };
-      var _ = watcher.scheduleWithFixedDelay(cancelIfAsked, 50, 50, TimeUnit.MILLISECONDS);
+      var _ =
+          watcher.scheduleWithFixedDelay(
+              new PeriodicTask(cancelIfAsked), 50, 50, TimeUnit.MILLISECONDS);
       rows =
           NewFile.write(
               file,

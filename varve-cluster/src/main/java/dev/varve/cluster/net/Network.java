@@ -99,7 +99,7 @@ public final class Network implements AutoCloseable {
     this.identity = identity;
     this.limits = limits;
     this.route = route;
-    var _ = loop.scheduleWithFixedDelay(this::sweep, 0, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = loop.scheduleWithFixedDelay(this::trySweep, 0, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   public TimeLimits limits() {
@@ -160,6 +160,14 @@ public final class Network implements AutoCloseable {
   /// Returns where the replica with a Raft name is, or null if it is at the address in that name.
   @Nullable Address movedTo(String replica) {
     return moved.get(replica);
+  }
+
+  private void trySweep() {
+    try {
+      sweep();
+    } catch (OutOfMemoryError _) {
+      // The timer would never run a failed task again, and the heap is usually full only briefly.
+    }
   }
 
   private void sweep() {

@@ -7,6 +7,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.forward.Tunnels;
 import dev.varve.server.resp.EventLoops;
 import dev.varve.server.session.Service;
+import dev.varve.sql.monitor.PeriodicTask;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -50,7 +51,10 @@ public final class HttpListener implements AutoCloseable {
             1, service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping));
     var _ =
         loop.scheduleAtFixedRate(
-            () -> workers.execute(routes::tick), 0, History.STEP_SECONDS, TimeUnit.SECONDS);
+            new PeriodicTask(() -> workers.execute(routes::tick)),
+            0,
+            History.STEP_SECONDS,
+            TimeUnit.SECONDS);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(loop)

@@ -72,7 +72,7 @@ final class LogArchiver implements AutoCloseable {
         status = new Status(0, null);
       }
       return true;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
       status = status().after(String.valueOf(e.getMessage()));
       retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), retryMillisMax);

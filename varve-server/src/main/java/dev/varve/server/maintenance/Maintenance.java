@@ -187,7 +187,7 @@ public final class Maintenance implements Executor, AutoCloseable {
       job.work.run();
       recordRun(job.name);
       runAfter(job.interval, job, 0);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       if (!closed) {
         long pause = Math.min(job.interval, 5000L << Math.min(failures, 10));
         job.status.updateAndGet(last -> last.after(String.valueOf(e.getMessage())));

@@ -10,6 +10,7 @@ import dev.varve.server.session.Service;
 import dev.varve.server.socket.SocketListener;
 import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.sql.SqlService;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.wire.FatalException;
 import dev.varve.sql.wire.MessageWriter;
@@ -78,7 +79,10 @@ public final class PgListener implements AutoCloseable {
         .watch(
             "varve-pg-timer",
             timer.scheduleWithFixedDelay(
-                this::checkTimeouts, CHECK_MILLIS, CHECK_MILLIS, TimeUnit.MILLISECONDS));
+                new PeriodicTask(this::checkTimeouts),
+                CHECK_MILLIS,
+                CHECK_MILLIS,
+                TimeUnit.MILLISECONDS));
   }
 
   private void listen(ServerConfig config) {

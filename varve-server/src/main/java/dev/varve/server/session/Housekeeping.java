@@ -12,6 +12,7 @@ import dev.varve.server.partition.Partition;
 import dev.varve.server.shard.Shard;
 import dev.varve.server.shard.Table;
 import dev.varve.sql.monitor.Incident;
+import dev.varve.sql.monitor.PeriodicTask;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executors;
@@ -54,12 +55,13 @@ final class Housekeeping implements AutoCloseable {
     StoreWatch watch = new StoreWatch(service.store(), service.admin().incidents());
     var _ =
         timer.scheduleWithFixedDelay(
-            () -> watch(watch), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
+            new PeriodicTask(() -> watch(watch)), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
     return timer.scheduleWithFixedDelay(
-        () -> {
-          service.shard.execute(this::tick);
-          chargeBuffers();
-        },
+        new PeriodicTask(
+            () -> {
+              service.shard.execute(new PeriodicTask(this::tick));
+              chargeBuffers();
+            }),
         0,
         1000 / TICKS_PER_SECOND,
         TimeUnit.MILLISECONDS);
@@ -196,7 +198,7 @@ final class Housekeeping implements AutoCloseable {
       more |= shard.lastRejection() == null && databases.writeBack(service.following.expiryTime());
       cleanupFailed = false;
       service.latency.offer("expire-cycle", System.nanoTime() - began);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | OutOfMemoryError e) {
       shard.view().rollback(0);
       LOG.log(
           cleanupFailed ? System.Logger.Level.DEBUG : System.Logger.Level.ERROR,

@@ -7,6 +7,7 @@ import dev.varve.server.cluster.Sharding;
 import dev.varve.server.partition.Request;
 import dev.varve.server.shard.Committer;
 import dev.varve.server.shard.Vitals;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.ShardCoordinator;
@@ -62,7 +63,8 @@ public final class ShardedTables implements AutoCloseable {
   void start(Vitals vitals) {
     vitals.watch(
         "varve-sql-shards",
-        timer.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS));
+        timer.scheduleWithFixedDelay(
+            new PeriodicTask(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   private void tick() {

@@ -17,6 +17,7 @@ import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.shard.Vitals;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
@@ -155,13 +156,14 @@ public final class SqlService implements AutoCloseable {
       sharded().start(vitals);
       vitals.watch(
           "varve-sql-leader",
-          timer.scheduleWithFixedDelay(this::refresh, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS));
+          timer.scheduleWithFixedDelay(
+              new PeriodicTask(this::refresh), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS));
     }
     if (tunnels != null) {
       vitals.watch(
           "varve-sql-tunnels",
           tunnelTimer.scheduleWithFixedDelay(
-              this::keepAlive, 0, Tunnels.TICK_MILLIS, TimeUnit.MILLISECONDS));
+              new PeriodicTask(this::keepAlive), 0, Tunnels.TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 

@@ -10,6 +10,7 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.shard.NotCommittedException;
+import dev.varve.sql.monitor.PeriodicTask;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +100,7 @@ public final class Coordinator implements AutoCloseable {
   /// Starts sending heartbeats, and returns that task.
   public Future<?> start() {
     return timer.scheduleWithFixedDelay(
-        this::heartbeat, 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+        new PeriodicTask(this::heartbeat), 0, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   private void heartbeat() {

@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SpaceState;
@@ -289,7 +290,8 @@ final class Retention {
       timer =
           Executors.newSingleThreadScheduledExecutor(
               Thread.ofPlatform().daemon().name("varve-sql-retention").factory());
-      timer.scheduleWithFixedDelay(() -> enforceAll(true), 1, 1, TimeUnit.SECONDS);
+      timer.scheduleWithFixedDelay(
+          new PeriodicTask(() -> enforceAll(true)), 1, 1, TimeUnit.SECONDS);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.time.Buckets;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SeriesChanges;
 import dev.varve.sql.storage.SqlStore;
@@ -462,7 +463,7 @@ public final class RollUps {
         timer =
             Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().daemon().name("varve-sql-roll-ups").factory());
-        timer.scheduleWithFixedDelay(this::refreshDue, 1, 1, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(new PeriodicTask(this::refreshDue), 1, 1, TimeUnit.SECONDS);
       }
     }
   }

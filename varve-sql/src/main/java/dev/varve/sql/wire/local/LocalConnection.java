@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
+import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -188,8 +189,9 @@ final class LocalConnection implements Host {
   }
 
   private void watch(LocalClient open) {
+    Runnable check = new PeriodicTask(() -> timeouts.check(open, System.nanoTime()));
     while (!ended && open.activity().termination() == null) {
-      timeouts.check(open, System.nanoTime());
+      check.run();
       LockSupport.parkNanos(CHECK_INTERVAL.toNanos());
     }
   }
