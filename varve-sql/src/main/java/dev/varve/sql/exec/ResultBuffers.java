@@ -39,6 +39,7 @@ final class ResultBuffers {
   /// @throws SqlException with SQLSTATE 53200 if other queries leave too little memory
   @Nullable Batch hold(@Nullable Batch batch) {
     long more = batch == null ? 0 : environment.statement().scanBytes() - held;
+    environment.workspace.forgetScans();
     if (more >= STEP_BYTES) {
       grow(more);
       held += more;

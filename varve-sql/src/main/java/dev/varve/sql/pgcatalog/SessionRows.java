@@ -132,6 +132,8 @@ final class SessionRows {
         .set("backend_type", "client backend");
     if (!session.isActive()) {
       row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
+    } else if (session.waitsForMemory) {
+      row.set("wait_event_type", "IPC").set("wait_event", "Memory");
     } else if (!all(rows).blockers(session.pid()).isEmpty()) {
       row.set("wait_event_type", "Lock")
           .set("wait_event", awaited(new LiveState(rows.context()).locks(), session));

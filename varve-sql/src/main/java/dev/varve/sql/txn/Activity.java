@@ -92,6 +92,10 @@ public final class Activity {
   volatile @Nullable Activities all;
 
   volatile @Nullable Instant waitingSince;
+
+  /// Whether the session's statement is queued for its minimum of memory.
+  public volatile boolean waitsForMemory;
+
   private volatile @Nullable Task task;
   private volatile @Nullable X509Certificate certificate;
   private final TempFiles tempFiles;

@@ -33,6 +33,7 @@ final class BlockFile {
   BlockFile(Workspace workspace, List<SqlType> types) {
     this.workspace = workspace;
     this.types = types;
+    workspace.admit();
     file = workspace.createFile();
   }
 
@@ -63,7 +64,7 @@ final class BlockFile {
       return this;
     }
 
-    private void finish() {
+    void finish() {
       if (pending.size > 0) {
         flush();
       }

@@ -23,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// The memory and temporary files of a running statement.
 ///
 /// Memory is charged to the store's budget. It is on the heap, which can be smaller than the
-/// budget, so all statements of the process together also stay within a third of the heap.
+/// budget, so all statements of the process together also stay within a third of the heap. Beyond
+/// that, a statement may use its minimum, for which the [MemoryQueue] admits it once it has more
+/// than a few rows.
 ///
 /// @threads safe, as are its accounts
 public final class Workspace {
   /// What each operator may use when the budget is exhausted.
-  private static final long MINIMUM_BYTES = 512 << 10;
+  public static final long MINIMUM_BYTES = 512 << 10;
+
+  /// The buffers of a temporary file, or of a statement's small structures together.
+  public static final long FILE_BYTES = 128 << 10;
 
   private static final boolean INJECTS_FAULTS = Workspace.class.desiredAssertionStatus();
   private static final long STEP_BYTES = 64 << 10;
@@ -43,13 +48,21 @@ public final class Workspace {
   private BooleanSupplier mayGrow = () -> true;
   private final Set<SpillFile> files = new HashSet<>();
   private @Nullable MemoryReservation reservation;
+  private final boolean hasStatement;
+  private long minimum = FILE_BYTES;
+  private volatile MemoryQueue.@Nullable Ticket ticket;
+
+  /// The memory in use that the budget has not granted, apart from that of the scans.
+  private final AtomicLong ungranted = new AtomicLong();
+
+  private volatile long scanBytes;
   private long reserved;
   private long peakBytes;
   private long spilledBytes;
   private UnaryOperator<SpillFile> meter = file -> file;
 
   public Workspace(Tuning tuning, Supplier<StatementContext> context) {
-    this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled());
+    this(tuning, context, () -> context.get().store(), () -> context.get().checkCancelled(), true);
     meter = file -> context.get().transaction().session().activity().tempFiles().meter(file);
     if (INJECTS_FAULTS) {
       mayGrow = () -> context.get().transaction().passes(FaultPoint.GROWTH);
@@ -64,14 +77,17 @@ public final class Workspace {
           throw new IllegalStateException("the workspace has no statement");
         },
         () -> store,
-        cancellation);
+        cancellation,
+        false);
   }
 
   private Workspace(
       Tuning tuning,
       Supplier<StatementContext> context,
       Supplier<Store> store,
-      Runnable cancellation) {
+      Runnable cancellation,
+      boolean hasStatement) {
+    this.hasStatement = hasStatement;
     this.tuning = tuning;
     this.context = context;
     this.store = store;
@@ -81,6 +97,9 @@ public final class Workspace {
   /// The memory of one data structure.
   public final class Account {
     private volatile long held;
+
+    /// The part of it that the budget has not granted.
+    private long forced;
 
     /// Records the structure's size, and returns false if it must stop growing.
     public boolean resize(long bytes) {
@@ -94,11 +113,21 @@ public final class Workspace {
       if (bytes < held + STEP_BYTES) {
         return true;
       }
+      admit();
       synchronized (Workspace.this) {
         if (bytes > held) {
-          if (bytes > OPERATOR_LIMIT || !reserve(bytes - held, bytes <= MINIMUM_BYTES)) {
+          if (bytes > OPERATOR_LIMIT) {
             return false;
           }
+          if (!tryReserve(bytes - held)) {
+            if (bytes > MINIMUM_BYTES || !hasStatement) {
+              return false;
+            }
+            reservation().reserve(bytes - held);
+            ungranted.addAndGet(bytes - held);
+            forced += bytes - held;
+          }
+          charge(bytes - held);
           held = bytes;
         }
         return true;
@@ -127,8 +156,10 @@ public final class Workspace {
         if (reservation != null) {
           reservation.release(held);
           charge(-held);
+          ungranted.addAndGet(-forced);
         }
         held = 0;
+        forced = 0;
       }
     }
   }
@@ -138,17 +169,67 @@ public final class Workspace {
     return new Account();
   }
 
-  private boolean reserve(long bytes, boolean force) {
+  /// Adds an operator's minimum to that of each run.
+  public void addMinimum(long bytes) {
+    minimum += bytes;
+  }
+
+  /// Waits until the statement has its minimum. Call it before using much memory.
+  public void admit() {
+    if (ticket == null && hasStatement) {
+      takeTicket();
+    }
+    proceed();
+  }
+
+  private synchronized void takeTicket() {
+    if (ticket == null) {
+      ticket =
+          MemoryQueue.ticket(
+              store.get(),
+              context.get().transaction().session().activity(),
+              minimum,
+              () -> FILE_BYTES + ungranted.get() + scanBytes);
+    }
+  }
+
+  /// Reports that an admitted statement is working, and waits if it has been suspended.
+  public void proceed() {
+    MemoryQueue.Ticket place = ticket;
+    if (place != null) {
+      place.enter(cancellation);
+    }
+  }
+
+  /// Notes what the statement's scans hold now, and admits it if that is much.
+  public void scansHold(long bytes) {
+    scanBytes = bytes;
+    if (bytes >= STEP_BYTES) {
+      admit();
+    } else {
+      proceed();
+    }
+  }
+
+  /// Notes that another account has taken over what the scans hold.
+  public void forgetScans() {
+    scanBytes = 0;
+  }
+
+  /// Counts buffers that are part of the minimum, or releases them if the number is negative.
+  void buffer(long bytes) {
+    ungranted.addAndGet(bytes);
+  }
+
+  private MemoryReservation reservation() {
     if (reservation == null) {
       reservation = store.get().memoryReservation();
     }
-    if (force) {
-      reservation.reserve(bytes);
-    } else if (HEAP_USED.get() + bytes > HEAP_LIMIT || !reservation.tryReserve(bytes)) {
-      return false;
-    }
-    charge(bytes);
-    return true;
+    return reservation;
+  }
+
+  private boolean tryReserve(long bytes) {
+    return HEAP_USED.get() + bytes <= HEAP_LIMIT && reservation().tryReserve(bytes);
   }
 
   private void charge(long bytes) {
@@ -167,11 +248,13 @@ public final class Workspace {
   synchronized SpillFile createFile() {
     SpillFile file = meter.apply(store.get().createSpillFile());
     files.add(file);
+    buffer(FILE_BYTES);
     return file;
   }
 
   synchronized void delete(SpillFile file) {
     if (files.remove(file)) {
+      buffer(-FILE_BYTES);
       spilledBytes += file.size();
       file.close();
     }
@@ -199,6 +282,7 @@ public final class Workspace {
   /// Throws if the statement was cancelled or has timed out.
   public void checkCancelled() {
     cancellation.run();
+    proceed();
   }
 
   /// Returns the most memory that was reserved at one time.
@@ -213,6 +297,11 @@ public final class Workspace {
 
   /// Releases whatever a failed or abandoned statement still holds.
   public void release() {
+    MemoryQueue.Ticket place = ticket;
+    if (place != null) {
+      ticket = null;
+      place.leave();
+    }
     if (!files.isEmpty()) {
       List.copyOf(files).forEach(this::delete);
     }
@@ -220,6 +309,9 @@ public final class Workspace {
       reservation.close();
       reservation = null;
       charge(-reserved);
+    }
+    if (place != null) {
+      ungranted.set(0);
     }
   }
 }

@@ -80,6 +80,7 @@ public final class Environment {
   /// Returns the environment for one of several threads of the run. It shares the workspace, and
   /// has no slots.
   public Environment fork() {
+    workspace.admit();
     Environment fork = new Environment(workspace);
     fork.start(statement().fork(), parameters);
     bytesSeen += SMALL_BYTES;
@@ -152,6 +153,7 @@ public final class Environment {
   /// Counts a batch that enters the plan, and returns it unless it is empty.
   public @Nullable Batch produced(Batch batch) {
     functions().checkCancelled();
+    workspace.proceed();
     if (isSmall()) {
       bytesSeen += batch.bytes(0, batch.size);
     }
@@ -176,6 +178,9 @@ public final class Environment {
   /// Ends the columns of a scan's batch.
   public void scanned(int rows) {
     bytesSeen += rows;
+    if (!isSmall()) {
+      workspace.scansHold(Math.max(statement().scanBytes(), lastRowBytes * (rows - 1)));
+    }
     lastRowBytes = 0;
   }
 

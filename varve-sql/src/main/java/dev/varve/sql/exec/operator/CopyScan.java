@@ -71,6 +71,9 @@ final class CopyScan extends Operator {
       if (batch.size > 0) {
         lastLine = source.lines[batch.size - 1];
         environment.statement().expectInserts(batch.size);
+        if (!environment.isSmall()) {
+          environment.workspace.admit();
+        }
         return environment.produced(batch);
       }
     }

@@ -169,7 +169,7 @@ final class HashJoin extends Operator {
       head.close();
       closeAfterSteps(builds::close);
       // A separate step, so that the table is garbage before more input is read.
-      steps.push(() -> partition(builds.addAll(build), probing.get(), level));
+      steps.push(() -> partition(builds.addAll(build).finish(), probing.get(), level));
     } else {
       Spool rows = new Spool(workspace, left.types).addAll(probing.get());
       closeAfterSteps(rows::close);

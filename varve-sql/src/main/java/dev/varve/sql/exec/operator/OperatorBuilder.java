@@ -278,12 +278,13 @@ public final class OperatorBuilder {
     return new Node(
         new SourceScan(environment, access.source(scan.table()), layout, columns, operands(access))
             .withTotals(totals.remove(scan))
-            .skipping(environment.onlyTested(scan)),
+            .of(scan),
         layout);
   }
 
   /// The measurement counts the entries, and not only those that pass.
   private Node testedScan(Rel.Scan scan, List<Scalar> tests, List<Var> layout) {
+    workspace.addMinimum(Minimums.of(scan, layout));
     List<Var> indexed = among(scan.columns(), plus(Set.of(scan.columns().getLast()), tests));
     Operator entries = scan(scan, indexed).operator;
     Measurement measurement = measurement(scan);
@@ -323,6 +324,7 @@ public final class OperatorBuilder {
 
   /// Adds an operator's measurement, and the join filters of a scan.
   private Node measured(Rel rel, Node node) {
+    workspace.addMinimum(Minimums.of(rel, node.layout));
     Measurement measurement = measurement(rel);
     Operator rows = measurement == null ? node.operator : measurement.wrap(node.operator);
     for (int i = prefilters.size() - 1; i >= 0; i--) {

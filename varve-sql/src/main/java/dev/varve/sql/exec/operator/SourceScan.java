@@ -9,12 +9,14 @@ import dev.varve.sql.exec.batch.Workers;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.RowSieve;
 import dev.varve.sql.storage.row.ZoneBound;
+import dev.varve.sql.table.FileRows;
 import dev.varve.sql.table.IndexRanges;
 import dev.varve.sql.table.RowSource;
 import dev.varve.sql.table.WholeTable;
@@ -34,6 +36,9 @@ sealed class SourceScan extends Operator {
   /// A top-k sort reads the headers first if the table has this many rows for each wanted one.
   private static final int RANKED_ROWS = 16 << 10;
 
+  /// The rows of a column table from which reading even one can take megabytes.
+  private static final int SEGMENT_ROWS = 1024;
+
   private final Environment environment;
   private final RowSource source;
   private final int[] columns;
@@ -41,6 +46,7 @@ sealed class SourceScan extends Operator {
   private final Batch out;
   private @Nullable SegmentTotals totals;
   private IntPredicate onlyTested = PieceReader.READS_ALL;
+  private @Nullable Table columnTable;
   private RowSource.@Nullable Request request;
   private RowSource.@Nullable Rows rows;
   private boolean @Nullable [] deferred;
@@ -85,9 +91,10 @@ sealed class SourceScan extends Operator {
     return this;
   }
 
-  /// Lets the source leave the long values of some columns unread.
-  SourceScan skipping(IntPredicate columnsOnlyTested) {
-    onlyTested = columnsOnlyTested;
+  /// Names the scan of a table that the source implements.
+  SourceScan of(Rel.Scan scan) {
+    onlyTested = environment.onlyTested(scan);
+    columnTable = scan.table().space().columnar() ? scan.table() : null;
     return this;
   }
 
@@ -116,6 +123,10 @@ sealed class SourceScan extends Operator {
             && !environment.tuning.reaches(Threshold.DEFERRED_RANGE_ROWS, rowsRead);
     rowsRead = 0;
     limited = expectedRows != ALL_ROWS;
+    if (source instanceof FileRows
+        || (columnTable != null && run.statement().rowCount(columnTable) >= SEGMENT_ROWS)) {
+      environment.workspace.admit();
+    }
     counts = source.count(run.statement());
     start(source.open(run), firstBatch(expectedRows));
   }
@@ -155,7 +166,8 @@ sealed class SourceScan extends Operator {
       this.whole = whole;
       this.pieces = pieces;
       this.lane = lane;
-      withTotals(whole.totals).skipping(whole.onlyTested);
+      withTotals(whole.totals);
+      super.onlyTested = whole.onlyTested;
       super.counts = whole.counts;
       whole.threads = Math.max(whole.threads, lane.number + 1);
     }
