@@ -33,7 +33,7 @@ class ReplayInterpreter extends VarveInterpreter {
   private record Tuned(Store store, Tuning tuning) implements Storage {}
 
   private final Configuration configuration;
-  private final Tuned storage;
+  private Tuned storage;
 
   /// The last line that reads a value that a sequence gave to the session.
   private final int readsLastValue;
@@ -41,7 +41,12 @@ class ReplayInterpreter extends VarveInterpreter {
   private boolean hasSessionState;
 
   ReplayInterpreter(Configuration configuration, Tuning tuning, List<Script.Step> section) {
-    this(configuration, new Tuned(Varve.inMemory(), tuning), section);
+    this(configuration, Varve.inMemory(), tuning, section);
+  }
+
+  ReplayInterpreter(
+      Configuration configuration, Store store, Tuning tuning, List<Script.Step> section) {
+    this(configuration, new Tuned(store, tuning), section);
   }
 
   private ReplayInterpreter(Configuration configuration, Tuned storage, List<Script.Step> section) {
@@ -120,6 +125,12 @@ class ReplayInterpreter extends VarveInterpreter {
 
   final void reopen() {
     reopen(storage);
+  }
+
+  /// Takes the place of a store that has been closed.
+  final void continueWith(Store store) {
+    storage = new Tuned(store, storage.tuning);
+    database = Database.through(storage);
   }
 
   private void reopen(Tuned next) {

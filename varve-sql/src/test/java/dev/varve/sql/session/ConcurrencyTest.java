@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,20 +28,47 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Invariants hold while several threads write.
 class ConcurrencyTest {
-  private static final int ROUNDS = Integer.getInteger("rounds", 250);
+  private final int rounds = Integer.getInteger("rounds", defaultRounds());
 
-  private final Database database = Database.inMemory();
-  private final Session main = database.session();
+  Database database;
+  Session main;
+
+  @BeforeEach
+  void start() {
+    use(open());
+  }
+
+  Database open() {
+    return Database.inMemory();
+  }
+
+  final void use(Database opened) {
+    database = opened;
+    main = opened.session();
+  }
+
+  int defaultRounds() {
+    return 250;
+  }
+
+  /// Returns the size of a table whose indexes take several transactions to build.
+  int indexedRows() {
+    return 20_000;
+  }
+
+  /// Runs before and after each concurrent phase.
+  void pause() {}
 
   @AfterEach
   void verify() {
-    try (database) {
-      assertEquals(List.of(), database.verify().problems());
+    try (Database last = database) {
+      assertEquals(List.of(), last.verify().problems());
     }
   }
 
-  private void parallel(int threads, Isolation level, BiConsumer<Session, Integer> body)
+  final void parallel(int threads, Isolation level, BiConsumer<Session, Integer> body)
       throws Exception {
+    pause();
     try (ExecutorService pool = Executors.newCachedThreadPool()) {
       List<Callable<Object>> tasks =
           IntStream.range(0, threads)
@@ -59,9 +87,10 @@ class ConcurrencyTest {
         task.get();
       }
     }
+    pause();
   }
 
-  private static void retry(Session session, Runnable transaction) {
+  static void retry(Session session, Runnable transaction) {
     while (true) {
       try {
         session.atomically(transaction);
@@ -91,7 +120,7 @@ class ConcurrencyTest {
         level,
         (session, id) -> {
           Random random = new Random(id);
-          for (int i = 0; i < ROUNDS; i++) {
+          for (int i = 0; i < rounds; i++) {
             retry(
                 session,
                 () -> {
@@ -117,7 +146,7 @@ class ConcurrencyTest {
           }
         });
     assertEquals(
-        "0," + 12 * ROUNDS + "," + 4 * ROUNDS,
+        "0," + 12 * rounds + "," + 4 * rounds,
         run(main, "SELECT sum(balance), sum(touched), (SELECT sum(n) FROM hits) FROM account"));
   }
 
@@ -151,7 +180,7 @@ class ConcurrencyTest {
         level,
         (session, id) -> {
           Random random = new Random(id);
-          for (int i = 0; i < ROUNDS; i++) {
+          for (int i = 0; i < rounds; i++) {
             session.begin();
             for (int n = random.nextInt(4); n >= 0; n--) {
               String result =
@@ -175,7 +204,8 @@ class ConcurrencyTest {
     run(main, "CREATE TABLE t (id SERIAL PRIMARY KEY, a INT, u UUID DEFAULT gen_random_uuid())");
     main.atomically(
         () ->
-            IntStream.range(0, 20_000).forEach(i -> run(main, "INSERT INTO t (a) VALUES (?)", i)));
+            IntStream.range(0, indexedRows())
+                .forEach(i -> run(main, "INSERT INTO t (a) VALUES (?)", i)));
     AtomicBoolean built = new AtomicBoolean();
     parallel(
         3,
@@ -191,8 +221,8 @@ class ConcurrencyTest {
               run(
                   session,
                   "UPDATE t SET a = a + 1, u = DEFAULT WHERE id = ?",
-                  random.nextInt(20_000));
-              run(session, "DELETE FROM t WHERE id = ?", random.nextInt(20_000));
+                  random.nextInt(indexedRows()));
+              run(session, "DELETE FROM t WHERE id = ?", random.nextInt(indexedRows()));
             }
           } finally {
             built.set(true);
@@ -216,14 +246,14 @@ class ConcurrencyTest {
         3,
         Isolation.READ_COMMITTED,
         (session, id) -> {
-          for (int i = 0; i < (id == 0 ? 60 : ROUNDS); i++) {
+          for (int i = 0; i < (id == 0 ? 60 : rounds); i++) {
             run(
                 session,
                 id == 0 ? "ALTER TABLE t " + changes.get(i % 6) : "INSERT INTO t (a) VALUES (1)");
             assertEquals("true", run(session, "SELECT count(a) >= ? FROM t", id == 0 ? 0 : i + 1));
           }
         });
-    assertEquals("" + 2 * ROUNDS, run(main, "SELECT sum(a) FROM t"));
+    assertEquals("" + 2 * rounds, run(main, "SELECT sum(a) FROM t"));
   }
 
   @Test

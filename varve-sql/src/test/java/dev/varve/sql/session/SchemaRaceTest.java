@@ -187,15 +187,23 @@ class SchemaRaceTest {
     if (setup.contains("DISTRIBUTE")) {
       try (TestShards shards = new TestShards(2)) {
         shards.move(0, HashSlots.COUNT - 1, 1);
-        return play(shards.coordinator(), pair, overlap);
+        return describe(shards.coordinator(), play(shards.coordinator(), pair, overlap));
       }
     }
-    try (Database database = Database.inMemory()) {
-      return play(database, pair, overlap);
+    // Both serial orders of a pair get the same thresholds as its overlaps.
+    try (RestartingStore disk =
+            new RestartingStore(Samples.seed() + pair.first.hashCode() + pair.second.hashCode());
+        Database database = disk.database()) {
+      Set<String> committed = play(database, pair, overlap);
+      disk.restart(database);
+      try (Database restarted = disk.database()) {
+        return describe(restarted, committed);
+      }
     }
   }
 
-  private Outcome play(Database database, Pair pair, Overlap overlap) {
+  /// Returns the transactions that have committed.
+  private Set<String> play(Database database, Pair pair, Overlap overlap) {
     Session observer = database.session();
     Session first = database.session();
     Session second = database.session();
@@ -219,6 +227,11 @@ class SchemaRaceTest {
     if (assertDoesNotThrow(() -> work.get(), pair.toString()) && attempt(second, "COMMIT")) {
       committed.add(pair.second);
     }
+    return committed;
+  }
+
+  private static Outcome describe(Database database, Set<String> committed) {
+    Session observer = database.session();
     List<String> state = new ArrayList<>(database.verify().problems());
     DEFINITIONS.forEach(
         sql -> Collections.addAll(state, read(observer, sql + " ORDER BY 1, 2").split(";")));
