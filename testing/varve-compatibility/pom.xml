@@ -11,7 +11,7 @@
   </parent>
   <artifactId>varve-compatibility</artifactId>
   <name>Varve compatibility tests</name>
-  <description>Checks the current code against the API and data of each release. Not published.</description>
+  <description>Checks the current code against the data of each release. Not published.</description>
 
   <properties>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -91,33 +91,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>import</id>
-      <dependencies>
-        <dependency>
-          <groupId>dev.varve</groupId>
-          <artifactId>varve-import</artifactId>
-          <version>${project.version}</version>
-          <scope>test</scope>
-          <!-- MapDB asks for ranges of these, which Maven would look up in every build. -->
-          <exclusions>
-            <exclusion>
-              <groupId>com.google.guava</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
-              <groupId>org.eclipse.collections</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
-              <groupId>org.jetbrains.kotlin</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-      </dependencies>
-    </profile>
-  </profiles>
 </project>

@@ -13,7 +13,6 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -42,23 +41,12 @@ final class ArchivedStore {
       try (Store store =
           builder(kind, KILLED).fileSystem(files).options(Standalone.OPTIONS).open()) {
         adoptRuns(store);
-        copy(files, KILLED, directory);
+        Release.copy(files, KILLED, directory.resolve(KILLED.getFileName()));
         archive(store, directory);
-        copy(files, BACKUPS, directory);
+        Release.copy(files, BACKUPS, directory.resolve(BACKUPS.getFileName()));
       }
     }
     release.pack(FILE, scratch);
-  }
-
-  private static void copy(MemoryFileSystem files, Path source, Path parent) throws IOException {
-    Path target = Files.createDirectories(parent).resolve(source.getFileName());
-    if (files.isDirectory(source)) {
-      for (String name : files.list(source)) {
-        copy(files, source.resolve(name), target);
-      }
-    } else {
-      Files.write(target, files.bytes(source));
-    }
   }
 
   /// Returns null for the plain store.

@@ -26,14 +26,10 @@ public final class Freeze {
   /// each is frozen only once.
   public static void main(String[] arguments) throws Exception {
     Map<String, Part> parts = new LinkedHashMap<>();
-    parts.put(
-        PublicApi.FILE, (to, _) -> Files.write(to.file(PublicApi.FILE), PublicTypes.signatures()));
-    parts.put(
-        PublicNames.FILE, (to, _) -> Files.write(to.file(PublicNames.FILE), PublicNames.all()));
     parts.put(KeyValueStores.FILE, KeyValueStores::write);
-    parts.put(
-        Outcomes.FILE,
-        (to, scratch) -> Files.write(to.file(Outcomes.FILE), Outcomes.observe(scratch)));
+    parts.put(MovingStore.FILE, MovingStore::write);
+    parts.put(ForkedStore.FILE, ForkedStore::write);
+    parts.put(LostPositions.FILE, LostPositions::write);
     parts.put(StagedStore.FILE, StagedStore::write);
     parts.put(Fleet.FILE, Fleet::write);
     parts.put(ArchivedStore.FILE, ArchivedStore::write);

@@ -4,7 +4,9 @@ import static dev.varve.compatibility.SqlClient.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.Varve;
+import dev.varve.cli.Main;
 import dev.varve.cli.console.Interruption;
+import dev.varve.cli.console.Streams;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
 import dev.varve.sql.session.Database;
@@ -12,6 +14,8 @@ import dev.varve.sync.Sync;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -23,8 +27,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// The fixture of recorded tables: a device that has stored two rounds of MQTT messages and lines
 /// of InfluxDB's protocol, and has synced the first round to its base.
@@ -51,18 +58,35 @@ final class Recording {
   private Recording() {}
 
   static void write(Release release, Path scratch) throws Exception {
-    Path fixture = scratch.resolve("fixture");
+    // A recorder stores its directory's path, which must say nothing about this machine.
+    Path neutral = Files.createDirectory(Path.of("/tmp/varve-recording"));
+    try {
+      writeIn(neutral.resolve("fixture"), neutral.resolve("copy"));
+      Release.copy(neutral.resolve("fixture"), scratch);
+    } finally {
+      try (Stream<Path> files = Files.walk(neutral)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+    release.pack(FILE, scratch);
+  }
+
+  private static void writeIn(Path fixture, Path copy) throws Exception {
     receive(fixture, 1);
     try (Standalone base = serve(fixture)) {
       run(base.database(), "CREATE USER fleet PASSWORD 'fixture'");
       run(base.database(), "SELECT sync_grant('fleet', 'robot', 'arm_state', 'heat')");
     }
     sync(fixture);
-    receive(fixture, 2);
+    String session = receive(fixture, 2);
 
-    Release.copy(fixture, scratch.resolve("copy"));
-    Files.write(fixture.resolve(CONTINUED), continueIn(scratch.resolve("copy")));
-    release.pack(FILE, fixture);
+    Release.copy(fixture, copy);
+    List<String> continued = continueIn(copy);
+    // A store that knows its place gives each copy a new session.
+    int first = continued.getFirst().equals(session) ? 0 : 1;
+    Files.write(fixture.resolve(CONTINUED), continued.subList(first, continued.size()));
   }
 
   /// Records and syncs a third round. Returns the name of the MQTT session, and each stored value.
@@ -114,7 +138,7 @@ final class Recording {
       String url = "mqtt://127.0.0.1:" + broker.getLocalPort();
       List<String> words =
           List.of("-d", device.toString(), "record", url, "--topic=arm/State", "--time-field=t");
-      var recorder = CompletableFuture.supplyAsync(() -> Outcomes.varve(words, stop));
+      var recorder = CompletableFuture.supplyAsync(() -> varve(words, stop));
       try (Socket client = broker.accept()) {
         client.setSoTimeout(broker.getSoTimeout());
         return publish(client, round);
@@ -123,6 +147,22 @@ final class Recording {
         assertEquals(0, recorder.join());
       }
     }
+  }
+
+  /// Runs the command without input or output, and returns its exit code.
+  private static int varve(List<String> words, Interruption interruption) {
+    OutputStream none = OutputStream.nullOutputStream();
+    Streams streams =
+        new Streams(
+            InputStream.nullInputStream(),
+            none,
+            none,
+            false,
+            false,
+            false,
+            Streams.WIDTH,
+            Map.of());
+    return Main.run(words, streams, interruption);
   }
 
   /// Acts as an MQTT 5 broker with a backlog, in packets of under 128 bytes, and returns the

@@ -1,5 +1,6 @@
 package dev.varve.compatibility;
 
+import dev.varve.fs.MemoryFileSystem;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +44,18 @@ record Release(Path directory) {
       Path copy = target.resolve(source.relativize(file));
       Files.createDirectories(copy.getParent());
       Files.copy(file, copy);
+    }
+  }
+
+  /// Copies a file or directory of a simulated disk.
+  static void copy(MemoryFileSystem files, Path source, Path target) throws IOException {
+    if (files.isDirectory(source)) {
+      for (String name : files.list(source)) {
+        copy(files, source.resolve(name), target.resolve(name));
+      }
+    } else {
+      Files.createDirectories(target.getParent());
+      Files.write(target, files.bytes(source));
     }
   }
 
