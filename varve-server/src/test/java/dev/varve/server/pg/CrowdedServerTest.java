@@ -131,6 +131,21 @@ public final class CrowdedServerTest {
   }
 
   @Test
+  void maintenance_waits_for_its_memory() throws Exception {
+    assertAllAgreeWithOneAlone(
+        client -> {
+          String table = "own_" + client.unwrap(PGConnection.class).getBackendPID();
+          run(client, "CREATE TABLE " + table + " AS TABLE item");
+          run(client, "ANALYZE " + table);
+          run(client, "CREATE INDEX ON " + table + " (name)");
+          run(client, "ALTER TABLE " + table + " ADD PRIMARY KEY (id)");
+          String count = run(client, "SELECT count(*) FROM " + table + " WHERE name < '1'");
+          run(client, "DROP TABLE " + table);
+          return count;
+        });
+  }
+
+  @Test
   void loads_wait_for_their_memory() throws Exception {
     String rows = ("1\t" + "x".repeat(100) + "\n").repeat(10_000);
     assertAllAgreeWithOneAlone(

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.monitor.Task;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.Admission;
 import dev.varve.sql.storage.IndexBackfill;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SpaceState;
@@ -95,11 +96,8 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
             setDormant(added, false);
             awaitWriters(added);
             report(added, "building index");
-            if (store.derivedKind(added.index.kind()) != null) {
-              store.derived(added.table, added.index).build(interrupts::check);
-            } else {
-              backfill(added.table, added.index);
-            }
+            long rows = store.open(added.table.space()).rows;
+            Admission.rebuild(store.storage.store(), interrupts, rows, () -> build(added));
             publish.run();
           });
     } catch (RuntimeException | Error e) {
@@ -116,6 +114,14 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
     interrupts
         .activity()
         .task(new Task("CREATE INDEX", added.table.id(), added.index.id(), phase, -1));
+  }
+
+  private void build(Target added) {
+    if (store.derivedKind(added.index.kind()) != null) {
+      store.derived(added.table, added.index).build(interrupts::check);
+    } else {
+      backfill(added.table, added.index);
+    }
   }
 
   private void backfill(Table table, Index index) {

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// appears, a chunk locks the table instead of its rows, and goes to the transaction's sink.
 public final class IndexBackfill implements AutoCloseable {
   private static final int FILTER_BITS = 1 << 22;
-  private static final long SORT_BYTES_MAX = 512 << 20;
 
   /// A writer that arrives waits for a chunk of at most this size.
   private static final int LOCKED_CHUNK_BYTES = 4 << 20;
@@ -43,6 +42,7 @@ public final class IndexBackfill implements AutoCloseable {
   private final @Nullable SpaceState watched;
   private final SqlStore store;
   private final long budget;
+  private final long sortBytesMax;
   private final MemoryReservation memory;
 
   /// The keys of a unique index end in their row's key here, so that duplicates are distinct.
@@ -61,6 +61,7 @@ public final class IndexBackfill implements AutoCloseable {
     tableId = table.id();
     this.index = index;
     budget = store.storage.store().options().memory().bytes();
+    sortBytesMax = Admission.sortBytesMax(store.storage.store());
     memory = store.storage.store().memoryReservation();
     sorter = new SortedInserts(session, budget);
     watched = store.find(table.space());
@@ -147,8 +148,7 @@ public final class IndexBackfill implements AutoCloseable {
             new ByteSlice().wrap(rowKey),
             0);
     long bytes = sorter.memoryBytes();
-    if (bytes > Math.min(SORT_BYTES_MAX, budget / 4)
-        || store.tuning.reaches(Threshold.INDEX_SORT_BYTES, bytes)) {
+    if (bytes > sortBytesMax || store.tuning.reaches(Threshold.INDEX_SORT_BYTES, bytes)) {
       sorter.flush(store.staged.keyspace());
     } else if (bytes > memory.bytes()) {
       memory.reserve(64 << 10);

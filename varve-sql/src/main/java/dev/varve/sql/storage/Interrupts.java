@@ -65,6 +65,9 @@ public final class Interrupts implements LockOwner {
   /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
   boolean working;
 
+  /// Whether the session is running work under [Admission].
+  boolean admitted;
+
   private boolean patient;
 
   /// The number of open statement contexts, each of which holds a snapshot and its cursors.

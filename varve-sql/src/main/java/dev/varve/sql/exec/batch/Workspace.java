@@ -9,6 +9,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.FaultPoint;
+import dev.varve.sql.txn.MemoryQueue;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
@@ -185,7 +186,7 @@ public final class Workspace {
   private synchronized void takeTicket() {
     if (ticket == null) {
       ticket =
-          MemoryQueue.ticket(
+          MemoryQueue.forQuery(
               store.get(),
               context.get().transaction().session().activity(),
               minimum,

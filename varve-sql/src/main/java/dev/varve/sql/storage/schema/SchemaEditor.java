@@ -22,6 +22,7 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.Admission;
 import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.OpenTables;
 import dev.varve.sql.storage.ParentKeys;
@@ -270,7 +271,7 @@ public final class SchemaEditor {
 
   private void copyOnline(OnlineRewrite rewrite, Consumer<SchemaEditor> copy) {
     copiedOnline = true;
-    rewrite.run(copy, this::excludeWriters);
+    rebuild(rewrite.from(), () -> rewrite.run(copy, this::excludeWriters));
     raiseAutoIncrement(rewrite.to().space(), lastAutoIncrement(rewrite.from().space()));
     renewSnapshot();
   }
@@ -376,8 +377,17 @@ public final class SchemaEditor {
       copyOnline(
           new OnlineRewrite(context, from, to, changed, convert),
           helper -> helper.copy(from, to, changed, convert));
-      return;
+    } else {
+      rebuild(from, () -> copyRows(from, to, changed, convert));
     }
+  }
+
+  private void rebuild(Table table, Runnable work) {
+    Admission.rebuild(context.store(), transaction.session(), context.rowCount(table), work);
+  }
+
+  private void copyRows(
+      Table from, Table to, BitSet changed, UnaryOperator<@Nullable Object[]> convert) {
     TableRows rows = transaction.rows(to, schema());
     transaction.expectWrites(context.rowCount(from));
     String owner = schema().entry(from.id()).grants().owner();
@@ -502,11 +512,15 @@ public final class SchemaEditor {
       return;
     }
     repeat(RowOperation.REKEY, to, out -> out.number(from.space().id()));
-    RowBatches batches = new RowBatches(context, rows, true);
-    context.advance();
-    try (RowCursor cursor = context.scan(from, batches.indexed)) {
-      batches.copy(cursor);
-    }
+    rebuild(
+        from,
+        () -> {
+          RowBatches batches = new RowBatches(context, rows, true);
+          context.advance();
+          try (RowCursor cursor = context.scan(from, batches.indexed)) {
+            batches.copy(cursor);
+          }
+        });
   }
 
   /// Fills a new index within this transaction. Its expressions run as the table's owner.
@@ -515,9 +529,9 @@ public final class SchemaEditor {
     TableRows rows = transaction.rows(table, schema());
     IndexKeys keys = rows.rules.keys(index);
     transaction.expectWrites(context.rowCount(table));
-    runAs(
-        schema().entry(table.id()).grants().owner(),
-        () -> forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true)));
+    Runnable addAll =
+        () -> forEach(table, (key, row) -> rows.addEntries(context, keys, key, row, true));
+    runAs(schema().entry(table.id()).grants().owner(), () -> rebuild(table, addAll));
   }
 
   /// Checks that no row has a null in a column.

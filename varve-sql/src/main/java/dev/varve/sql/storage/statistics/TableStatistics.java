@@ -2,6 +2,7 @@ package dev.varve.sql.storage.statistics;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.Admission;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.EnumType;
@@ -39,7 +40,7 @@ public final class TableStatistics {
   private final Map<Integer, ColumnStatistics> bySlot = new HashMap<>();
   private final long rows;
   private final long commit;
-  private final long rowBytes;
+  private long rowBytes;
   private final int slots;
   private final long gathered = System.nanoTime();
 
@@ -70,12 +71,21 @@ public final class TableStatistics {
     int[] columns =
         Arrays.stream(table.allColumns()).filter(i -> isSampled(table.columns().get(i))).toArray();
     if (rows <= 0 || columns.length == 0) {
-      rowBytes = 0;
       return;
     }
     long memory =
         Math.min(context.store().options().memory().bytes(), Runtime.getRuntime().maxMemory()) / 16;
     int wanted = Math.clamp(memory / VALUE_BYTES / columns.length, ROWS_MIN, target);
+    long bytes = Math.min(rows, wanted) * columns.length * VALUE_BYTES;
+    Admission.sample(
+        context.store(),
+        context.transaction().session(),
+        bytes,
+        () -> sample(context, table, columns, wanted, detail));
+  }
+
+  private void sample(
+      StatementContext context, Table table, int[] columns, int wanted, int detail) {
     List<Sample> samples = Stream.generate(Sample::new).limit(columns.length).toList();
     int[] sampled = {0};
     RowSampler sampler =

@@ -1,7 +1,6 @@
-package dev.varve.sql.exec.batch;
+package dev.varve.sql.txn;
 
 import dev.varve.kv.Store;
-import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
@@ -11,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /// Admits statements while their minimums fit, and queues the others in order of arrival.
@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /// The heap belongs to the process, so all stores share the queues.
 ///
 /// @threads safe
-final class MemoryQueue {
+public final class MemoryQueue {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /// The largest minimum of a statement in the queue that keeps simple ones from waiting for joins.
@@ -32,11 +32,14 @@ final class MemoryQueue {
   private static final MemoryQueue LIGHT = new MemoryQueue(0.25);
   private static final MemoryQueue HEAVY = new MemoryQueue(0.75);
 
+  /// Index builds and copies of tables can take hours, so no query waits behind them.
+  private static final MemoryQueue REBUILDS = new MemoryQueue(2);
+
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// This queue's part of the memory for minimums.
+  /// This queue's memory, relative to that for the minimums of all queries.
   private final double share;
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -48,25 +51,44 @@ final class MemoryQueue {
     this.share = share;
   }
 
-  /// Returns a ticket that has yet to [enter][Ticket#enter].
+  /// Returns a query's ticket, which has yet to [enter][Ticket#enter].
   ///
   /// @param held returns the part of the minimum that is in use, on any thread
-  static Ticket ticket(Store store, Activity session, long minimum, LongSupplier held) {
-    return (minimum <= LIGHT_BYTES_MAX ? LIGHT : HEAVY).new Ticket(store, session, minimum, held);
+  public static Ticket forQuery(Store store, Activity session, long minimum, LongSupplier held) {
+    return ofQueries(minimum).new Ticket(store, session, minimum, held, () -> false);
+  }
+
+  /// Returns a ticket that enters once, and keeps all its memory until it leaves.
+  ///
+  /// @param busy replaces the reports of progress, on any thread
+  public static Ticket forSample(Store store, Activity session, long bytes, BooleanSupplier busy) {
+    return ofQueries(bytes).new Ticket(store, session, bytes, () -> bytes, busy);
+  }
+
+  /// Like [#forSample], in the queue of index builds and copies of tables.
+  public static Ticket forRebuild(Store store, Activity session, long bytes, BooleanSupplier busy) {
+    return REBUILDS.new Ticket(store, session, bytes, () -> bytes, busy);
+  }
+
+  private static MemoryQueue ofQueries(long minimum) {
+    return minimum <= LIGHT_BYTES_MAX ? LIGHT : HEAVY;
   }
 
   /// One statement's place.
-  final class Ticket {
+  public final class Ticket {
     private final Store store;
     private final Activity session;
     private final long minimum;
     private final LongSupplier held;
+    private final BooleanSupplier busy;
     private final Condition turn = lock.newCondition();
     private volatile boolean running;
     private volatile boolean progressed;
     private long idleNanos;
 
-    private Ticket(Store store, Activity session, long minimum, LongSupplier held) {
+    private Ticket(
+        Store store, Activity session, long minimum, LongSupplier held, BooleanSupplier busy) {
+      this.busy = busy;
       this.store = store;
       this.session = session;
       this.minimum = minimum;
@@ -77,7 +99,7 @@ final class MemoryQueue {
     ///
     /// @param check throws if the statement was cancelled
     /// @throws SqlException with SQLSTATE 53200 if suspended statements keep too much for too long
-    void enter(Runnable check) {
+    public void enter(Runnable check) {
       progressed = true;
       if (!running) {
         synchronized (this) { // Several of the statement's threads may call.
@@ -89,7 +111,7 @@ final class MemoryQueue {
     }
 
     /// Gives up the place.
-    void leave() {
+    public void leave() {
       lock.lock();
       try {
         admitted.remove(this);
@@ -143,7 +165,7 @@ final class MemoryQueue {
       if (first) {
         suspendIdle(ticket.session);
       }
-      if (admitted.stream().anyMatch(each -> each.running)) {
+      if (admitted.stream().anyMatch(each -> each.running || each.busy.getAsBoolean())) {
         since = System.nanoTime();
       } else if (first && (admitted.contains(ticket) || heldBytes() < share * HEAP_BYTES / 4)) {
         return;
@@ -161,7 +183,8 @@ final class MemoryQueue {
     }
   }
 
-  /// The minimums may take an eighth of the heap, and those of one store a quarter of its budget.
+  /// Queries' minimums may take an eighth of the heap, and those of one store a quarter of its
+  /// budget.
   private boolean fits(Ticket ticket) {
     long all = ticket.minimum;
     long own = ticket.minimum;

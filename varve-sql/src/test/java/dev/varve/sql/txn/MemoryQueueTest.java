@@ -1,4 +1,4 @@
-package dev.varve.sql.exec.batch;
+package dev.varve.sql.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,10 +10,10 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.setting.Settings;
-import dev.varve.sql.txn.Activity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -44,7 +44,7 @@ class MemoryQueueTest {
   }
 
   private MemoryQueue.Ticket ticket(Activity session, long minimum) {
-    tickets.add(MemoryQueue.ticket(store, session, minimum, () -> 0));
+    tickets.add(MemoryQueue.forQuery(store, session, minimum, () -> 0));
     return tickets.getLast();
   }
 
@@ -77,6 +77,19 @@ class MemoryQueueTest {
   void a_light_statement_does_not_wait_for_a_heavy_one() {
     enterAtOnce(ticket(session(), HEAVY));
     enterAtOnce(ticket(session(), LIGHT));
+  }
+
+  @Test
+  void a_rebuild_waits_for_busy_rebuilds_and_a_query_does_not() {
+    AtomicBoolean busy = new AtomicBoolean(true);
+    for (int i = 0; i < 3; i++) {
+      tickets.add(MemoryQueue.forRebuild(store, session(), 4 << 20, busy::get));
+    }
+    enterAtOnce(tickets.get(0));
+    enterAtOnce(tickets.get(1));
+    enterAtOnce(ticket(session(), HEAVY));
+    tickets.get(2).enter(() -> busy.set(polls.incrementAndGet() < POLLS));
+    assertTrue(polls.get() >= POLLS);
   }
 
   @Test
