@@ -278,7 +278,7 @@ public final class OperatorBuilder {
     return new Node(
         new SourceScan(environment, access.source(scan.table()), layout, columns, operands(access))
             .withTotals(totals.remove(scan))
-            .of(scan),
+            .forTable(scan),
         layout);
   }
 

@@ -92,7 +92,7 @@ sealed class SourceScan extends Operator {
   }
 
   /// Names the scan of a table that the source implements.
-  SourceScan of(Rel.Scan scan) {
+  SourceScan forTable(Rel.Scan scan) {
     onlyTested = environment.onlyTested(scan);
     columnTable = scan.table().space().columnar() ? scan.table() : null;
     return this;
