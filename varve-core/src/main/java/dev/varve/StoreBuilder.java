@@ -11,6 +11,8 @@ import dev.varve.store.StoreEncryption;
 import dev.varve.store.StoreOpener;
 import dev.varve.store.state.StoreEnvironment;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,7 @@ public final class StoreBuilder {
   private FileSystem fileSystem = OsFileSystem.INSTANCE;
   private ProgressListener listener = ProgressListener.NONE;
   private @Nullable StoreOptions options;
+  private final Map<String, String> changes = new LinkedHashMap<>();
   private @Nullable SharedResources resources;
   private @Nullable KeyProvider keys;
   private boolean mustExist;
@@ -32,11 +35,28 @@ public final class StoreBuilder {
     this.directory = Objects.requireNonNull(directory, "directory");
   }
 
-  /// Sets the options, which the store saves. Without this call an existing store uses its saved
+  /// Sets all options, which the store saves. Without this call an existing store uses its saved
   /// options and a new one [StoreOptions#defaults].
   public StoreBuilder options(StoreOptions options) {
     this.options = Objects.requireNonNull(options, "options");
     return this;
+  }
+
+  /// Sets one option from its text, and leaves the others as the store has saved them.
+  ///
+  /// @throws UsageException for an unknown name or a value out of range
+  public StoreBuilder option(String name, String value) {
+    StoreOptions _ = StoreOptions.defaults().with(name, value);
+    changes.put(name, value);
+    return this;
+  }
+
+  private StoreOptions chosen(StoreOptions saved) {
+    StoreOptions chosen = options == null ? saved : options;
+    for (Map.Entry<String, String> change : changes.entrySet()) {
+      chosen = chosen.with(change.getKey(), change.getValue());
+    }
+    return chosen;
   }
 
   /// Sets the file system. The default is the operating system's.
@@ -92,8 +112,8 @@ public final class StoreBuilder {
     if (readOnly) {
       environment = environment.readOnlyIn(directory);
     }
-    boolean mayCreate = !mustExist && (options == null || options.createIfMissing());
-    return StoreOpener.open(environment, directory, options, mayCreate, listener);
+    boolean mayCreate = !mustExist && chosen(StoreOptions.defaults()).createIfMissing();
+    return StoreOpener.open(environment, directory, this::chosen, mayCreate, listener);
   }
 
   /// Encrypts an existing, closed store with the [#key]. It writes and verifies an encrypted copy

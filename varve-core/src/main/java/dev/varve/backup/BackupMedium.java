@@ -20,6 +20,9 @@ interface BackupMedium {
   /// Creates the directory if it is missing.
   void createDirectory() throws IOException;
 
+  /// Keeps other users from reading the backups, where that is up to Varve.
+  default void makePrivate() throws IOException {}
+
   DirectoryLock lock() throws IOException;
 
   List<String> list() throws IOException;

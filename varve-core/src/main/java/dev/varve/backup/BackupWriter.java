@@ -98,6 +98,7 @@ public final class BackupWriter implements AutoCloseable {
     DirectoryLock lock = directory.lock();
     try {
       content = directory.list();
+      directory.medium().makePrivate();
       BackupWriter writer =
           new BackupWriter(directory, progress, lock, source, content.nextNumber());
       if (!content.backups().isEmpty()) {

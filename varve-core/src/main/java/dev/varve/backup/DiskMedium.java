@@ -32,6 +32,11 @@ record DiskMedium(FileSystem fs, Path path) implements BackupMedium {
   }
 
   @Override
+  public void makePrivate() throws IOException {
+    fs.makePrivate(path);
+  }
+
+  @Override
   public DirectoryLock lock() throws IOException {
     return fs.lock(path.resolve(StoreFileName.LOCK));
   }

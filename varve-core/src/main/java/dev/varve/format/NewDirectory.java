@@ -55,6 +55,7 @@ public final class NewDirectory {
               + " attempt: remove them, or choose another directory");
     }
     fs.createDirectories(path);
+    fs.makePrivate(path);
   }
 
   /// Makes a file in it.

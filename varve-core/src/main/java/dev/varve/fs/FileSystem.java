@@ -136,4 +136,10 @@ public interface FileSystem {
   default boolean overwritesNeedSpace(Path directory) throws IOException {
     return false;
   }
+
+  /// Keeps other users from reading an existing directory, as far as this process may. The default
+  /// does nothing.
+  ///
+  /// @throws IOException if an I/O error occurs
+  default void makePrivate(Path directory) throws IOException {}
 }

@@ -61,6 +61,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public void makePrivate(Path directory) throws IOException {
+    below.makePrivate(directory);
+  }
+
+  @Override
   public void syncDirectory(Path directory) throws IOException {
     below.syncDirectory(directory);
   }

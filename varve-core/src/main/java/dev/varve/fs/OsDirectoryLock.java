@@ -57,7 +57,7 @@ final class OsDirectoryLock implements DirectoryLock {
 
   static OsDirectoryLock take(Path path) throws IOException {
     try {
-      Files.createFile(path);
+      Files.createFile(path, PrivateFiles.forFile(path));
     } catch (FileAlreadyExistsException expected) {
       // An earlier holder made it.
     }

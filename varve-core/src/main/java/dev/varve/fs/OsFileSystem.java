@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the operating system.
+/// The files of the operating system. It creates files and directories for their owner only.
 ///
 /// @threads safe
 public final class OsFileSystem implements FileSystem {
@@ -45,7 +45,7 @@ public final class OsFileSystem implements FileSystem {
   @Override
   public StoreFile create(Path path) throws IOException {
     try {
-      Path _ = pool.open(path, false, () -> Files.createFile(path));
+      Path _ = pool.open(path, false, () -> Files.createFile(path, PrivateFiles.forFile(path)));
     } catch (IOException e) {
       throw OsFile.translated(e, path, 1);
     }
@@ -124,7 +124,7 @@ public final class OsFileSystem implements FileSystem {
       createDirectories(parent);
     }
     try {
-      Files.createDirectory(absolute);
+      Files.createDirectory(absolute, PrivateFiles.forDirectory(absolute));
     } catch (FileAlreadyExistsException e) {
       if (!Files.isDirectory(absolute)) {
         throw e;
@@ -135,6 +135,11 @@ public final class OsFileSystem implements FileSystem {
     if (parent != null) {
       syncDirectory(parent);
     }
+  }
+
+  @Override
+  public void makePrivate(Path directory) throws IOException {
+    PrivateFiles.restrict(directory);
   }
 
   @Override

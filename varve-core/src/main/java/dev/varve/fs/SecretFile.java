@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Reads and writes small files of the operating system that only their owner may read.
 ///
@@ -35,13 +34,7 @@ public final class SecretFile {
   /// @throws IOException if an I/O error occurs; no file is left
   public static void create(Path path, byte[] content) throws IOException {
     Path absolute = path.toAbsolutePath();
-    if (absolute.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.createFile(
-          absolute,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    } else {
-      Files.createFile(absolute);
-    }
+    Files.createFile(absolute, PrivateFiles.forFile(absolute));
     try (StoreFile file = OsFileSystem.INSTANCE.open(absolute, OpenMode.READ_WRITE)) {
       file.write(0, MemorySegment.ofArray(content));
       file.sync(SyncMode.FULL);

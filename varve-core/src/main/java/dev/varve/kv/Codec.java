@@ -31,6 +31,16 @@ public interface Codec<T> {
     return this;
   }
 
+  /// Returns the name of the encoding. A map rejects a codec with another name than its first.
+  default String name() {
+    return Codecs.CUSTOM;
+  }
+
+  /// Returns the same codec under a name, so that a map can tell it from other custom ones.
+  default Codec<T> named(String name) {
+    return new Codecs.Named<>(name, this);
+  }
+
   /// Returns a codec for another type that is stored as this one.
   default <U> Codec<U> convert(Function<U, T> toStored, Function<T, U> fromStored) {
     return new Codecs.Converted<>(this, toStored, fromStored);

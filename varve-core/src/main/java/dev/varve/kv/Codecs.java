@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Order-preserving codecs: the byte order of the encodings is the order of the values. They throw
 /// [IllegalArgumentException] for bytes that they cannot decode.
@@ -13,38 +14,84 @@ import java.util.function.Function;
 /// @threads safe
 public final class Codecs {
   /// Byte arrays as they are, in unsigned lexicographic order.
-  public static final Codec<byte[]> BYTES = new Plain<>(byte[]::clone, bytes -> bytes, true);
+  public static final Codec<byte[]> BYTES =
+      new Named<>("BYTES", new Plain<>(byte[]::clone, bytes -> bytes, true));
 
   /// Strings as UTF-8, ordered by code point. Unpaired surrogates are rejected.
-  public static final Codec<String> STRING = new Plain<>(Codecs::toUtf8, Codecs::fromUtf8, true);
+  public static final Codec<String> STRING =
+      new Named<>("STRING", new Plain<>(Codecs::toUtf8, Codecs::fromUtf8, true));
 
   /// Booleans, false first.
   public static final Codec<Boolean> BOOLEAN =
-      composite(KeyWriter::writeBoolean, KeyReader::readBoolean);
+      new Named<>("BOOLEAN", composite(KeyWriter::writeBoolean, KeyReader::readBoolean));
 
   /// 32-bit integers in numeric order.
-  public static final Codec<Integer> INTEGER = composite(KeyWriter::writeInt, KeyReader::readInt);
+  public static final Codec<Integer> INTEGER =
+      new Named<>("INTEGER", composite(KeyWriter::writeInt, KeyReader::readInt));
 
   /// 64-bit integers in numeric order. This is not the encoding of a [Counter].
-  public static final Codec<Long> LONG = composite(KeyWriter::writeLong, KeyReader::readLong);
+  public static final Codec<Long> LONG =
+      new Named<>("LONG", composite(KeyWriter::writeLong, KeyReader::readLong));
 
   /// Floats, ordered as by [Float#compare].
-  public static final Codec<Float> FLOAT = composite(KeyWriter::writeFloat, KeyReader::readFloat);
+  public static final Codec<Float> FLOAT =
+      new Named<>("FLOAT", composite(KeyWriter::writeFloat, KeyReader::readFloat));
 
   /// Doubles, ordered as by [Double#compare].
   public static final Codec<Double> DOUBLE =
-      composite(KeyWriter::writeDouble, KeyReader::readDouble);
+      new Named<>("DOUBLE", composite(KeyWriter::writeDouble, KeyReader::readDouble));
 
   /// UUIDs, ordered as their text.
-  public static final Codec<UUID> UUID = composite(KeyWriter::writeUuid, KeyReader::readUuid);
+  public static final Codec<UUID> UUID =
+      new Named<>("UUID", composite(KeyWriter::writeUuid, KeyReader::readUuid));
 
   /// Instants in time order, with nanosecond precision.
   public static final Codec<Instant> INSTANT =
-      composite(KeyWriter::writeInstant, KeyReader::readInstant);
+      new Named<>("INSTANT", composite(KeyWriter::writeInstant, KeyReader::readInstant));
 
   private static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
+  /// The name of all codecs that applications define, unless they give another.
+  static final String CUSTOM = "a custom codec";
+
   private Codecs() {}
+
+  private static String tupleName(Codec<?>... fields) {
+    return Arrays.stream(fields).map(Codec::name).collect(Collectors.joining(", ", "(", ")"));
+  }
+
+  record Named<T>(String name, Codec<T> codec) implements Codec<T> {
+    Named {
+      if (name.isBlank() || name.contains("\n")) {
+        throw new UsageException("a codec's name must be one line of text");
+      }
+    }
+
+    @Override
+    public byte[] encode(T value) {
+      return codec.encode(value);
+    }
+
+    @Override
+    public T decode(byte[] bytes) {
+      return codec.decode(bytes);
+    }
+
+    @Override
+    public void write(KeyWriter key, T value) {
+      codec.write(key, value);
+    }
+
+    @Override
+    public T read(KeyReader key) {
+      return codec.read(key);
+    }
+
+    @Override
+    public Codec<T> forKeys() {
+      return codec.forKeys();
+    }
+  }
 
   /// Returns a codec for a type with several fields, ordered by the fields as they are written.
   public static <T> Codec<T> composite(
@@ -54,24 +101,28 @@ public final class Codecs {
 
   /// Returns a codec for pairs, ordered by the first field, then the second.
   public static <A, B> Codec<Pair<A, B>> tuple(Codec<A> first, Codec<B> second) {
-    return composite(
-        (key, pair) -> {
-          first.write(key, pair.first());
-          second.write(key, pair.second());
-        },
-        key -> new Pair<>(first.read(key), second.read(key)));
+    return new Named<>(
+        tupleName(first, second),
+        composite(
+            (key, pair) -> {
+              first.write(key, pair.first());
+              second.write(key, pair.second());
+            },
+            key -> new Pair<>(first.read(key), second.read(key))));
   }
 
   /// Returns a codec for triples, ordered field by field.
   public static <A, B, C> Codec<Triple<A, B, C>> tuple(
       Codec<A> first, Codec<B> second, Codec<C> third) {
-    return composite(
-        (key, triple) -> {
-          first.write(key, triple.first());
-          second.write(key, triple.second());
-          third.write(key, triple.third());
-        },
-        key -> new Triple<>(first.read(key), second.read(key), third.read(key)));
+    return new Named<>(
+        tupleName(first, second, third),
+        composite(
+            (key, triple) -> {
+              first.write(key, triple.first());
+              second.write(key, triple.second());
+              third.write(key, triple.third());
+            },
+            key -> new Triple<>(first.read(key), second.read(key), third.read(key))));
   }
 
   /// A tuple of two fields.
@@ -156,6 +207,11 @@ public final class Codecs {
     @Override
     public Codec<U> forKeys() {
       return stored.forKeys().convert(to, from);
+    }
+
+    @Override
+    public String name() {
+      return stored.name();
     }
   }
 

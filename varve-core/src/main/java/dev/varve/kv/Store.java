@@ -44,10 +44,10 @@ public interface Store extends AutoCloseable {
   /// @throws UsageException if the name does not exist, or a prepared transaction needs it
   void dropKeyspace(String name);
 
-  /// Returns the keyspace of this name as a typed map, creating it if it is missing. The store does
-  /// not record codecs: pass the same ones each time.
+  /// Returns the keyspace of this name as a typed map, creating it if it is missing. The store
+  /// remembers the [names][Codec#name] of its first codecs.
   ///
-  /// @throws UsageException if its engine is unordered
+  /// @throws UsageException if its engine is unordered, or it has other codecs
   default <K, V> TypedMap<K, V> map(String name, Codec<K> keys, Codec<V> values) {
     return map(keyspace(name), keys, values);
   }

@@ -88,6 +88,7 @@ public final class OpenStore implements ImportJournal.Host {
   private final LayerResources resources;
   private final MasterKey masterKey;
   private final ExpiryTables expiry;
+  private final MapCodecs codecs;
   private final ExpirySweeper sweeper;
   private final long openedNanos;
   private final LeakDetector.Handle handle;
@@ -103,6 +104,7 @@ public final class OpenStore implements ImportJournal.Host {
     this.syncs = new AsyncSyncs(core);
     this.resources = new LayerResources(core);
     this.masterKey = new MasterKey(core);
+    this.codecs = new MapCodecs(this, core);
     this.expiry = new ExpiryTables(this, core.clock(), this::awaitDurable);
     this.sweeper = new ExpirySweeper(expiry);
     this.openedNanos = core.clock().nanos();
@@ -189,6 +191,12 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public void dropAnyKeyspace(String name) {
     handles.remove(core.catalog().drop(name));
+    forgetCodecs(name);
+  }
+
+  @Override
+  public void forgetCodecs(String name) {
+    codecs.forget(name);
   }
 
   /// Returns the keyspaces of users and layers, sorted by name.
@@ -248,6 +256,7 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public <K, V> TypedMap<K, V> map(Keyspace keyspace, Codec<K> keys, Codec<V> values) {
     own(keyspace).requireOrder("a typed map");
+    codecs.require(keyspace, keys, values);
     return new KeyspaceMap<>(this, keyspace, keys, values);
   }
 
@@ -261,7 +270,9 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public <K, V> ExpiringKeyspace<K, V> expiringKeyspace(
       String name, KeyspaceOptions options, Codec<K> keys, Codec<V> values) {
-    return expiry.open(name, options, keys, values);
+    ExpiringKeyspace<K, V> opened = expiry.open(name, options, keys, values);
+    codecs.require(findLayerKeyspace(ExpiryTables.LAYER, name).orElseThrow(), keys, values);
+    return opened;
   }
 
   @Override

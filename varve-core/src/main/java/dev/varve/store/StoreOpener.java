@@ -48,6 +48,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Opens a store: makes it, or brings it back from its files.
@@ -90,7 +91,11 @@ public final class StoreOpener {
       @Nullable StoreOptions options,
       ProgressListener listener) {
     return open(
-        environment, directory, options, options == null || options.createIfMissing(), listener);
+        environment,
+        directory,
+        saved -> options == null ? saved : options,
+        options == null || options.createIfMissing(),
+        listener);
   }
 
   /// Opens the store that there is in a directory, as it was when it was last opened with options.
@@ -98,14 +103,16 @@ public final class StoreOpener {
   /// @throws VarveException as [dev.varve.Varve#openExisting] says
   public static Store openExisting(
       StoreEnvironment environment, Path directory, ProgressListener listener) {
-    return open(environment, directory, null, false, listener);
+    return open(environment, directory, UnaryOperator.identity(), false, listener);
   }
 
   /// Opens the store in a directory, and creates a missing one if `mayCreate`.
+  ///
+  /// @param options returns the options to use, given the saved ones or else the defaults
   public static Store open(
       StoreEnvironment environment,
       Path directory,
-      @Nullable StoreOptions options,
+      UnaryOperator<StoreOptions> options,
       boolean mayCreate,
       ProgressListener listener) {
     StoreOpener opener = new StoreOpener(environment, directory, listener);
@@ -160,7 +167,8 @@ public final class StoreOpener {
     }
   }
 
-  private OpenStore open(@Nullable StoreOptions options, boolean mayCreate) throws IOException {
+  private OpenStore open(UnaryOperator<StoreOptions> options, boolean mayCreate)
+      throws IOException {
     boolean create = prepare(mayCreate);
     checkKey(create);
     Path lockFile = directory.resolve(StoreFileName.LOCK);
@@ -168,8 +176,10 @@ public final class StoreOpener {
     @Nullable StoreCore core = null;
     try {
       Catalog catalog = create ? createCatalog(options) : readCatalog();
-      StoreOptions effective =
-          options == null ? StoreOptions.parse(catalog.options()).fittingHeap() : options;
+      if (!environment.readOnly()) {
+        fs.makePrivate(directory);
+      }
+      StoreOptions effective = options.apply(StoreOptions.parse(catalog.options()).fittingHeap());
       core = new StoreCore(environment, directory, effective, catalog.store(), lock);
       RecoveryEvent event = Recording.isOn() ? new RecoveryEvent() : null;
       if (event != null) {
@@ -283,7 +293,7 @@ public final class StoreOpener {
     return true;
   }
 
-  private Catalog createCatalog(@Nullable StoreOptions options) throws IOException {
+  private Catalog createCatalog(UnaryOperator<StoreOptions> options) throws IOException {
     if (fs.exists(directory.resolve(StoreFileName.CATALOG))) {
       // Somebody made the store while this one waited for the lock.
       return readCatalog();
@@ -302,7 +312,7 @@ public final class StoreOpener {
             1,
             0,
             LogHistory.Kept.ALL,
-            StoredOptions.text(options == null ? StoreOptions.defaults() : options),
+            StoredOptions.text(options.apply(StoreOptions.defaults())),
             List.of(),
             List.of(),
             List.of());

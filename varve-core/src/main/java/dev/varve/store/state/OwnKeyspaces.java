@@ -15,6 +15,9 @@ public final class OwnKeyspaces {
   /** Prepared transactions. */
   public static final String PREPARED = "varve:prepared";
 
+  /** The codecs of typed maps. */
+  public static final String CODECS = "varve:codecs";
+
   /** Named snapshots. */
   public static final String SNAPSHOTS = "varve:snapshots";
 

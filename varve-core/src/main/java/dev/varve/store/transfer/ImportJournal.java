@@ -45,6 +45,9 @@ public final class ImportJournal {
 
   /// A store that also gives access to its internal keyspaces.
   public interface Host extends Store {
+    /// Lets a keyspace be opened with any codecs again.
+    void forgetCodecs(String name);
+
     /// Opens or creates a keyspace of any name.
     Keyspace anyKeyspace(String name, KeyspaceOptions options);
 

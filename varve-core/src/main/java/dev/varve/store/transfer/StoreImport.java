@@ -164,6 +164,7 @@ public final class StoreImport implements ExportCheck.Receiver {
     undo.beforeChange(existing.get(), progress);
     if (mode == ImportMode.OVERWRITE) {
       existing.get().clear();
+      store.forgetCodecs(of);
     }
     return existing.get();
   }
