@@ -30,6 +30,7 @@ public final class Freeze {
     parts.put(MovingStore.FILE, MovingStore::write);
     parts.put(ForkedStore.FILE, ForkedStore::write);
     parts.put(LostPositions.FILE, LostPositions::write);
+    parts.put(LenientDefinitions.FILE, LenientDefinitions::write);
     parts.put(StagedStore.FILE, StagedStore::write);
     parts.put(Fleet.FILE, Fleet::write);
     parts.put(ArchivedStore.FILE, ArchivedStore::write);

@@ -172,7 +172,7 @@ final class ModulePathTest {
         "[{n=7}]",
         SPRING,
         "dev.varve.spring",
-        "(varve-(core|sql|spring|adapters)|jts|jackson|spring(?!.*-data-)|HikariCP|jspecify|slf4j-api|commons-logging|micrometer-(commons|observation))-.*",
+        "(varve-(core|sql|spring|adapters)|jts|jackson|postgresql|spring(?!.*-data-)|HikariCP|jspecify|slf4j-api|commons-logging|micrometer-(commons|observation))-.*",
         "");
   }
 

@@ -15,8 +15,7 @@ public interface Accounts {
     ADMINISTRATOR
   }
 
-  /// Without a server there is only the application. The store may have other accounts, which a
-  /// server has defined.
+  /// The accounts of work that belongs to no session.
   Accounts EMBEDDED =
       new Accounts() {
         @Override
@@ -28,6 +27,11 @@ public interface Accounts {
         public List<String> names() {
           return List.of(Role.DEFAULT);
         }
+
+        @Override
+        public boolean isInProcess() {
+          return true;
+        }
       };
 
   /// Returns what the account with this name may do.
@@ -35,6 +39,11 @@ public interface Accounts {
 
   /// Returns the names of all accounts.
   List<String> names();
+
+  /// Returns whether the session belongs to the application itself, and not to a server.
+  default boolean isInProcess() {
+    return false;
+  }
 
   /// Returns the cost of new password verifiers.
   default int scramIterations() {

@@ -17,6 +17,11 @@ public interface Caller {
         public boolean isAdministrator() {
           return true;
         }
+
+        @Override
+        public boolean awaitsDurability() {
+          return false;
+        }
       };
 
   /// Returns the user's name.
@@ -28,6 +33,11 @@ public interface Caller {
   /// Returns the users that are defined outside SQL.
   default Accounts accounts() {
     return Accounts.EMBEDDED;
+  }
+
+  /// Returns whether the session notes what it reads, so that it can wait until that is durable.
+  default boolean awaitsDurability() {
+    return true;
   }
 
   /// Throws if the caller could not deliver a row of `RETURNING`. The statement then fails before

@@ -2,7 +2,6 @@ package dev.varve.sql.catalog;
 
 import static java.util.Objects.requireNonNullElse;
 
-import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -16,20 +15,21 @@ import org.jspecify.annotations.Nullable;
 
 /// A database: a set of schemas that only its own sessions see. Roles belong to all databases.
 ///
-/// A store starts with the *main* database, which any name selects that no other one has or had.
+/// A store starts with the *main* database, which has the names in [#MAIN_NAMES].
 ///
 /// @param values the settings that `ALTER DATABASE` gives to new sessions, by name
 /// @param keepsUtc whether sessions start in UTC whatever their client's zone is. That holds for a
 ///   database of a release without time zones, whose `timestamp` values are in UTC, until its owner
 ///   sets or resets the zone.
-/// @param formerNames in the main database, the latest names that others have given up
+/// @param rolesMustExist in the main database, whether a connection in process can no longer make
+///   an unknown user an administrator
 /// @param system in the main database, the values of `ALTER SYSTEM`
 public record DatabaseSettings(
     int id,
     String name,
     Map<String, String> values,
     boolean keepsUtc,
-    List<String> formerNames,
+    boolean rolesMustExist,
     Map<String, String> system)
     implements Definition {
   /// The id of the main database, whose entry may be missing.
@@ -41,15 +41,19 @@ public record DatabaseSettings(
   /// The main database of a store that an earlier release created.
   public static final DatabaseSettings RELEASED = NONE.with(Map.of(), true);
 
-  /// The names by which tools expect to find a database that exists already.
-  public static final Set<String> RESERVED =
-      Set.of(Parser.DATABASE, "postgres", "template0", "template1");
+  /// The names of the main database: its own, the one to which tools connect for maintenance, and
+  /// the one that clients derive from the first user.
+  public static final Set<String> MAIN_NAMES = Set.of(Parser.DATABASE, "postgres", Role.DEFAULT);
 
-  private static final int FORMER_NAMES_MAX = 1000;
+  /// The names of the empty templates.
+  public static final Set<String> TEMPLATES = Set.of("template0", "template1");
+
+  /// Releases up to 0.4.0 stored the names of dropped databases here.
+  private static final int RETIRED_TAG = 5;
 
   /// Creates a database without settings.
   public DatabaseSettings(int id, String name) {
-    this(id, name, Map.of(), false, List.of(), Map.of());
+    this(id, name, Map.of(), false, false, Map.of());
   }
 
   static Catalog.Key key(String name) {
@@ -78,22 +82,32 @@ public record DatabaseSettings(
   /// Returns the database that a name selects, or throws.
   public static Entry selected(Catalog catalog, String name) {
     Entry entry = created(catalog, name);
-    if (entry == null && !of(entry(catalog, ID)).answersTo(name)) {
+    if (entry == null && !MAIN_NAMES.contains(name)) {
       throw missing(name);
     }
     return entry != null ? entry : entry(catalog, ID);
   }
 
-  private boolean answersTo(String other) {
-    return "on".equals(values.get(SettingTable.STRICT.name()))
-        ? RESERVED.contains(other)
-        : !formerNames.contains(other);
+  /// Returns whether a name is that of a database or a built-in template.
+  public static boolean exists(Catalog catalog, String name) {
+    return MAIN_NAMES.contains(name) || TEMPLATES.contains(name) || created(catalog, name) != null;
+  }
+
+  /// Returns whether the main database has no objects but the schema `public`.
+  public static boolean isMainEmpty(Catalog catalog) {
+    return new Schema(catalog, SearchPath.PUBLIC)
+        .entries().stream().allMatch(entry -> entry.id() == Namespace.PUBLIC.id());
   }
 
   /// Returns the error for a name that no database has.
   public static SqlException missing(String name) {
     return new SqlException(
-        SqlState.INVALID_CATALOG_NAME, "database " + Names.quote(name) + " does not exist");
+            SqlState.INVALID_CATALOG_NAME, "database " + Names.quote(name) + " does not exist")
+        .withHint(
+            TEMPLATES.contains(name)
+                ? "Use the main database, varve."
+                : "Use the main database, varve, or run CREATE DATABASE %s there."
+                    .formatted(Parser.quote(name)));
   }
 
   /// Returns all databases.
@@ -106,36 +120,32 @@ public record DatabaseSettings(
 
   /// Returns a copy with other settings.
   public DatabaseSettings with(Map<String, String> changed, boolean utc) {
-    return new DatabaseSettings(id, name, changed, utc, formerNames, system);
+    return new DatabaseSettings(id, name, changed, utc, rolesMustExist, system);
   }
 
   /// Returns a copy with other values of `ALTER SYSTEM`.
   public DatabaseSettings withSystem(Map<String, String> changed) {
-    return new DatabaseSettings(id, name, values, keepsUtc, formerNames, changed);
+    return new DatabaseSettings(id, name, values, keepsUtc, rolesMustExist, changed);
+  }
+
+  /// Returns the main database.
+  public static DatabaseSettings main(Catalog catalog) {
+    return of(entry(catalog, ID));
   }
 
   /// Returns the values of `ALTER SYSTEM`.
   public static Map<String, String> ofSystem(Catalog catalog) {
-    return of(entry(catalog, ID)).system;
+    return main(catalog).system;
   }
 
   /// Returns a copy with another name.
   public DatabaseSettings named(String newName) {
-    return new DatabaseSettings(id, newName, values, keepsUtc, formerNames, system);
+    return new DatabaseSettings(id, newName, values, keepsUtc, rolesMustExist, system);
   }
 
-  /// Returns a copy that a name no longer selects.
-  public DatabaseSettings withFormerName(String former) {
-    List<String> names = new ArrayList<>(formerNames);
-    names.remove(former);
-    names.add(former);
-    return new DatabaseSettings(
-        id,
-        name,
-        values,
-        keepsUtc,
-        names.subList(Math.max(0, names.size() - FORMER_NAMES_MAX), names.size()),
-        system);
+  /// Returns a copy in which [#rolesMustExist].
+  public DatabaseSettings requiringRoles() {
+    return new DatabaseSettings(id, name, values, keepsUtc, true, system);
   }
 
   /// Returns a new entry for the database.
@@ -154,9 +164,9 @@ public record DatabaseSettings(
         .flag(2, keepsUtc)
         .number(3, storedId(id))
         .text(4, id == ID ? null : name)
-        .texts(5, formerNames)
         .records(
-            6, system.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()));
+            6, system.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()))
+        .flag(TaggedRecord.IGNORABLE, rolesMustExist);
   }
 
   private static Map<String, String> readValues(TaggedRecord.Reader in, int tag) {
@@ -167,12 +177,13 @@ public record DatabaseSettings(
   }
 
   static DatabaseSettings read(TaggedRecord.Reader in) {
+    var _ = in.texts(RETIRED_TAG);
     return new DatabaseSettings(
         readId(in, 3),
         requireNonNullElse(in.optionalText(4), Parser.DATABASE),
         readValues(in, 1),
         in.flag(2),
-        in.texts(5),
+        in.flag(TaggedRecord.IGNORABLE),
         readValues(in, 6));
   }
 

@@ -44,8 +44,8 @@ public record Entry(
     FORCE_ROW_SECURITY,
     /// Changes of the rows are noted for sync.
     SYNCED,
-    /// A table, a sequence or a view that needs the privileges which releases before 0.3.0 did not
-    /// ask for.
+    /// A sequence whose users have been granted it. Releases before 0.3.0 did not ask for that, so
+    /// the upgrade grants those without this flag.
     STRICT_PRIVILEGES
   }
 

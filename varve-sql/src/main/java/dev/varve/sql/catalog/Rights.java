@@ -28,7 +28,7 @@ public record Rights(Catalog catalog, Caller caller) {
         Role.PREDEFINED.containsKey(name)
             || isAccount(name)
             || name.equals(caller.user())
-            || (isEmbedded() && (stored != null || isMentioned(name)));
+            || (caller.accounts().isInProcess() && (stored != null || isMentioned(name)));
     return exists ? external(name) : null;
   }
 
@@ -40,11 +40,6 @@ public record Rights(Catalog catalog, Caller caller) {
           SqlState.UNDEFINED_OBJECT, "role " + Names.quote(name) + " does not exist");
     }
     return role;
-  }
-
-  /// Returns whether accounts may exist that this process does not know.
-  public boolean isEmbedded() {
-    return caller.accounts() == Accounts.EMBEDDED;
   }
 
   /// Returns whether a name is that of an account.

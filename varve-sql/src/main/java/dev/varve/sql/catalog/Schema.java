@@ -65,7 +65,13 @@ public final class Schema {
         ? this
         : new Schema(
             catalog,
-            new SearchPath(openNames(), path.temporary(), path.database(), null, path.strict()));
+            new SearchPath(
+                openNames(),
+                path.temporary(),
+                path.database(),
+                null,
+                path.strict(),
+                path.fixedZone()));
   }
 
   /// Returns whether this is the view of [#forStoredText].

@@ -1,6 +1,7 @@
 package dev.varve.sql.catalog;
 
 import dev.varve.sql.syntax.Identifiers;
+import dev.varve.sql.type.time.Zone;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,8 +12,14 @@ import org.jspecify.annotations.Nullable;
 /// @param database the id of the session's database
 /// @param searcher null if all schemas are open
 /// @param strict whether statements are checked as `varve.strict` asks
+/// @param fixedZone whether the session's time zone is known to have one offset only
 public record SearchPath(
-    List<String> names, int temporary, int database, @Nullable Searcher searcher, boolean strict) {
+    List<String> names,
+    int temporary,
+    int database,
+    @Nullable Searcher searcher,
+    boolean strict,
+    boolean fixedZone) {
   /// The path of work that belongs to no session.
   public static final SearchPath PUBLIC = new SearchPath(List.of(Namespace.PUBLIC.name()), 0);
 
@@ -27,22 +34,33 @@ public record SearchPath(
 
   /// Creates a path in the main database.
   public SearchPath(List<String> names, int temporary) {
-    this(names, temporary, DatabaseSettings.ID, null, false);
+    this(names, temporary, DatabaseSettings.ID, null, false, false);
   }
 
   /// Returns the same path in a database.
   public SearchPath in(int other) {
-    return other == database ? this : new SearchPath(names, temporary, other, searcher, strict);
+    return other == database
+        ? this
+        : new SearchPath(names, temporary, other, searcher, strict, fixedZone);
   }
 
   /// Returns the same path for another user.
   public SearchPath by(@Nullable Searcher other) {
-    return new SearchPath(names, temporary, database, other, strict);
+    return new SearchPath(names, temporary, database, other, strict, fixedZone);
   }
 
   /// Returns the same path with or without strict checks.
   public SearchPath strict(boolean value) {
-    return value == strict ? this : new SearchPath(names, temporary, database, searcher, value);
+    return value == strict
+        ? this
+        : new SearchPath(names, temporary, database, searcher, value, fixedZone);
+  }
+
+  /// Returns the same path for a session in a zone.
+  public SearchPath at(Zone zone) {
+    return zone.isFixed() == fixedZone
+        ? this
+        : new SearchPath(names, temporary, database, searcher, strict, zone.isFixed());
   }
 
   /// Reads the value of the setting `search_path`.

@@ -300,6 +300,40 @@ public record Table(
     return Stream.concat(Stream.of(space), indexes.stream().map(Index::space)).distinct().toList();
   }
 
+  /// Returns a copy whose SQL is spelled differently, and means the same.
+  ///
+  /// @param change applies to the texts of the indexes and the partition key
+  public Table withTexts(
+      List<Column> newColumns, List<Check> newChecks, UnaryOperator<String> change) {
+    List<Index> spelled =
+        indexes.stream()
+            .map(
+                index ->
+                    index.withShape(
+                        index
+                            .shape()
+                            .map(
+                                each ->
+                                    new IndexShape.Expression(
+                                        change.apply(each.sql()), each.type()))))
+            .toList();
+    return new Table(
+        id,
+        name,
+        space,
+        newColumns,
+        slots,
+        spelled,
+        newChecks,
+        foreignKeys,
+        series,
+        distribution,
+        partitionKey == null ? null : partitionKey.map(change),
+        bound,
+        ancestry,
+        head);
+  }
+
   Table withIndexes(List<Index> value) {
     return new Table(
         id,

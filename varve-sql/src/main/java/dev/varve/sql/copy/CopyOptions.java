@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param matchesHeader whether the header must name the columns
 /// @param forceQuote the positions of the columns that have this option, as for the next two
 /// @param skipsErrors whether a row is skipped if one of its values does not fit its type
+/// @param rounds whether Arrow values that their columns cannot hold are rounded
 public record CopyOptions(
     Format format,
     byte delimiter,
@@ -43,7 +44,8 @@ public record CopyOptions(
     BitSet forceNotNull,
     boolean skipsErrors,
     long rejectLimit,
-    Verbosity verbosity) {
+    Verbosity verbosity,
+    boolean rounds) {
   /// The values of `LOG_VERBOSITY`.
   public enum Verbosity {
     DEFAULT,
@@ -85,7 +87,8 @@ public record CopyOptions(
           "force_not_null",
           "on_error",
           "reject_limit",
-          "log_verbosity");
+          "log_verbosity",
+          "round");
 
   /// Checks the options of a statement that copies the columns with these names.
   public static CopyOptions of(Statement.Copy copy, List<String> columns, Charset ofClient) {
@@ -106,7 +109,13 @@ public record CopyOptions(
     }
     String name = options.getOrDefault("format", "text").toUpperCase(Locale.ROOT);
     require(name.matches("TEXT|CSV|BINARY|ARROW"), "the format must be text, csv, binary or arrow");
-    require(!name.equals("ARROW") || options.size() == 1, "the format arrow takes no other option");
+    boolean hasRound = options.containsKey("round");
+    require(
+        !hasRound || (name.equals("ARROW") && copy.in()),
+        "ROUND needs COPY FROM and the format arrow");
+    require(
+        !name.equals("ARROW") || options.size() == (hasRound ? 2 : 1),
+        "the format arrow takes no other option than ROUND");
     Format format = Format.valueOf(name);
     boolean csv = format == Format.CSV;
     if (!csv
@@ -166,7 +175,8 @@ public record CopyOptions(
         positions(copy, "force_not_null", columns),
         skipsErrors,
         rejectLimit(options.get("reject_limit"), skipsErrors),
-        Verbosity.valueOf(verbosity));
+        Verbosity.valueOf(verbosity),
+        (Boolean) Casts.convert(options.getOrDefault("round", "false"), SqlType.BOOLEAN));
   }
 
   private static boolean skipsErrors(Statement.Copy copy, Format format) {

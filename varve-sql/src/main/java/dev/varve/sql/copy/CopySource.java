@@ -68,6 +68,11 @@ public final class CopySource {
         .toList();
   }
 
+  /// Returns whether Arrow values are rounded to their columns.
+  public boolean rounds() {
+    return options.rounds();
+  }
+
   /// Returns the columns that receive values.
   public List<Column> columns() {
     return columns;

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.plan.Rels;
+import dev.varve.sql.plan.typing.SessionLiterals;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.syntax.Name;
@@ -99,7 +100,7 @@ record ColumnDefinitions(TableDraft draft) {
   }
 
   void setExpression(Name name, Column.Generation kind, Ddl.Source source) {
-    String sql = draft.definition(source);
+    String sql = SessionLiterals.withListType(draft.definition(source), draft.column(name).type());
     draft.change(name, c -> c.withGeneration(kind, sql));
     at(source.position(), () -> checkExpression(draft.column(name)));
   }

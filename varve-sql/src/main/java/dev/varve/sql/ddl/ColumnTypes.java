@@ -39,11 +39,9 @@ final class ColumnTypes {
 
   void apply(List<Ddl.SetType> changes) {
     changes.forEach(this::change);
-    if (ddl.schema().entry(old.original.id()).isStrict()) {
-      draft.foreignKeys.stream()
-          .filter(key -> !Collections.disjoint(changed, key.columns()))
-          .forEach(key -> Privileges.requireReferences(ddl.statement(), key));
-    }
+    draft.foreignKeys.stream()
+        .filter(key -> !Collections.disjoint(changed, key.columns()))
+        .forEach(key -> Privileges.requireReferences(ddl.statement(), key));
     ColumnDefinitions columns = new ColumnDefinitions(draft);
     for (int position : changed) {
       Column column = draft.columns.get(position);

@@ -6,11 +6,8 @@ import dev.varve.sql.catalog.Grants;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Role;
-import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Securable;
 import dev.varve.sql.function.state.ActivityFunctions;
-import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.syntax.AccessCommand;
 import dev.varve.sql.syntax.Name;
@@ -42,8 +39,8 @@ record Databases(DdlContext ddl) {
         new DatabaseSettings(ddl.editor().newId(), newName(create.name())).with(values, false);
     RoleNames roles = new RoleNames(ddl);
     String owner = ddl.statement().caller().user();
-    if (create.owner() != null && !roles.skips(create.owner())) {
-      owner = roles.require(create.owner()).name();
+    if (create.owner() != null) {
+      owner = roles.requireOrRestore(create.owner()).name();
       new Owners(ddl).requireMayGiveTo(owner);
     }
     Grants owned = Grants.NONE.withOwner(roles.rights().owner(owner));
@@ -56,21 +53,14 @@ record Databases(DdlContext ddl) {
       Grants open = owned.grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE));
       ddl.editor().set(ddl.schema().with(entry).with(new Entry(first, Namespace.ROOT).with(open)));
     }
-    if (create.locale() != null && !create.locale().matches("(?i)c(\\..*)?|posix")) {
-      ddl.statement()
-          .notice(
-              Notice.warning(
-                  SqlState.WARNING,
-                  "the database's locale is C; use COLLATE for another order of text"));
-    }
   }
 
   /// Returns the database to copy, or null for an empty one.
   private @Nullable Entry template(@Nullable Name name) {
-    if (name == null || name.text().matches("template[01]")) {
+    if (name == null || DatabaseSettings.TEMPLATES.contains(name.text())) {
       return null;
     }
-    Entry entry = existing(name);
+    Entry entry = DatabaseSettings.selected(ddl.schema().catalog(), name.text());
     if (ddl.schema().catalog().find(entry.id()) == null) {
       Privileges.requireAdministrator(ddl.statement(), "copy the main database");
     } else if (!entry.flags().contains(Entry.Flag.TEMPLATE)) {
@@ -79,18 +69,7 @@ record Databases(DdlContext ddl) {
     return entry;
   }
 
-  /// Unlike at login, an unknown name does not select the main database.
-  private Entry existing(Name name) {
-    if (!DatabaseSettings.RESERVED.contains(name.text())
-        && DatabaseSettings.created(ddl.schema().catalog(), name.text()) == null) {
-      throw DatabaseSettings.missing(name.text())
-          .withHint("The main database is called " + Parser.DATABASE + ".");
-    }
-    return DatabaseSettings.selected(ddl.schema().catalog(), name.text());
-  }
-
   void mark(AccessCommand.MarkTemplate mark) {
-    var _ = existing(mark.name());
     Entry entry = AlterDatabase.lock(ddl, mark.name());
     Privileges.requireOwner(ddl.statement(), entry);
     ddl.editor().set(ddl.schema().with(entry.with(Entry.Flag.TEMPLATE, mark.isTemplate())));
@@ -99,16 +78,15 @@ record Databases(DdlContext ddl) {
   /// A dump of the main database made with `--create` drops and creates it. While it has no
   /// objects, that leaves it as it is.
   private boolean isEmptyMain(Name name) {
-    Schema main = new Schema(ddl.schema().catalog(), SearchPath.PUBLIC);
+
     return name.text().equals(Parser.DATABASE)
         && ddl.statement().caller().isAdministrator()
-        && main.entries().stream().allMatch(entry -> entry.id() == Namespace.PUBLIC.id())
+        && DatabaseSettings.isMainEmpty(ddl.schema().catalog())
         && !ddl.statement().session().largeObjects(DatabaseSettings.ID).all().hasNext();
   }
 
   private String newName(Name name) {
-    if (DatabaseSettings.RESERVED.contains(name.text())
-        || DatabaseSettings.created(ddl.schema().catalog(), name.text()) != null) {
+    if (DatabaseSettings.exists(ddl.schema().catalog(), name.text())) {
       throw DdlContext.error(SqlState.DUPLICATE_DATABASE, "database", name, "already exists");
     }
     return name.text();
@@ -132,9 +110,7 @@ record Databases(DdlContext ddl) {
       return;
     }
     String name = drop.name().text();
-    if (drop.ifExists()
-        && !DatabaseSettings.RESERVED.contains(name)
-        && DatabaseSettings.created(ddl.schema().catalog(), name) == null) {
+    if (drop.ifExists() && !DatabaseSettings.exists(ddl.schema().catalog(), name)) {
       ddl.skipMissing("database", drop.name());
       return;
     }
@@ -148,13 +124,12 @@ record Databases(DdlContext ddl) {
     new Drops(ddl, true).silently().drop(List.of(entry));
   }
 
-  /// Returns a created database of the caller's once it has no sessions, and retires its name.
+  /// Returns a created database of the caller's once it has no sessions.
   private Entry vacate(Name name, boolean force) {
-    if (DatabaseSettings.RESERVED.contains(name.text())) {
-      throw DdlContext.error(
-          SqlState.OBJECT_IN_USE, "database", name, "is the store's main database, which stays");
-    }
     Entry entry = DatabaseSettings.created(ddl.schema().catalog(), name.text());
+    if (entry == null && DatabaseSettings.exists(ddl.schema().catalog(), name.text())) {
+      throw DdlContext.error(SqlState.OBJECT_IN_USE, "database", name, "is built in, and stays");
+    }
     if (entry == null) {
       throw DatabaseSettings.missing(name.text());
     }
@@ -185,9 +160,8 @@ record Databases(DdlContext ddl) {
         .anyMatch(each -> each.database() == entry.id())) {
       throw DdlContext.error(SqlState.OBJECT_IN_USE, "database", name, "has prepared transactions");
     }
-    Entry main = AlterDatabase.lock(ddl, new Name(Parser.DATABASE, 0));
-    ddl.editor()
-        .set(ddl.schema().with(main.with(DatabaseSettings.of(main).withFormerName(name.text()))));
+    // Changes of databases wait for each other.
+    ddl.editor().lockDatabaseSettings();
     return entry;
   }
 }

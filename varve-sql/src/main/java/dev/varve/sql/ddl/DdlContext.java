@@ -167,9 +167,7 @@ record DdlContext(
                     .rights()
                     .forNew(Securable.of(definition.kind()), schema().path().database(), namespace))
             .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
-            .with(
-                Entry.Flag.STRICT_PRIVILEGES,
-                definition instanceof Table || definition instanceof Sequence)
+            .with(Entry.Flag.STRICT_PRIVILEGES, definition instanceof Sequence)
             .with(
                 Entry.Flag.DELETE_ROWS_ON_COMMIT,
                 definition instanceof Table && persistence == Persistence.DELETE_ROWS)

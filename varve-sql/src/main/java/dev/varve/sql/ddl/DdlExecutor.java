@@ -17,6 +17,7 @@ import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.schema.SchemaEditor;
 import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.CatalogCommand;
@@ -119,6 +120,9 @@ public final class DdlExecutor {
       new Inheritance(ddl, before, only).settle();
     }
     Publications.of(ddl.schema().catalog()).validate();
+    if (ddl.schema().catalog().distributed().size() > before.distributed().size()) {
+      ChangeLog.of(ddl.statement().transaction().store()).slots.validate(ddl.schema().catalog());
+    }
     return rows;
   }
 

@@ -235,16 +235,12 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
     List<String> grantees = grantees();
     for (Name name :
         creators.isEmpty() ? List.of(new Name(AccessCommand.CURRENT_USER, 0)) : creators) {
-      if (!roles.skips(name)) {
-        Role role = roles.require(name);
-        if (!roles.rights().actsFor(ddl.statement().caller().user(), role.name())) {
-          throw Privileges.denied(
-              "only a member of "
-                  + Names.quote(role.name())
-                  + " may change its default privileges");
-        }
-        roles.save(withDefaults(role, namespaces, kind, grantees));
+      Role role = roles.requireOrRestore(name);
+      if (!roles.rights().actsFor(ddl.statement().caller().user(), role.name())) {
+        throw Privileges.denied(
+            "only a member of " + Names.quote(role.name()) + " may change its default privileges");
       }
+      roles.save(withDefaults(role, namespaces, kind, grantees));
     }
   }
 

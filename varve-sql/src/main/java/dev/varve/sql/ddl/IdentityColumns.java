@@ -240,10 +240,7 @@ record IdentityColumns(TableDraft draft) {
   /// Restarts the sequences that the table owns.
   void restartAll() {
     for (Sequence sequence : Sequence.ownedBy(draft.ddl.schema(), draft.original)) {
-      Entry entry = draft.ddl.schema().entry(sequence.id());
-      if (entry.isStrict()) {
-        Privileges.requireOwner(draft.ddl.statement(), entry);
-      }
+      Privileges.requireOwner(draft.ddl.statement(), draft.ddl.schema().entry(sequence.id()));
       sequences().restart(sequence, sequence.start());
     }
   }

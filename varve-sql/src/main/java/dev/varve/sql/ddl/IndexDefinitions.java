@@ -241,6 +241,9 @@ record IndexDefinitions(TableDraft draft) {
       kind = IndexMethods.kind(kind, types, classes);
       shape = shape.using(kind.equals(create.kind()) ? null : create.kind(), classes);
     } else if (IndexMethods.isVector(draft.ddl, kind)) {
+      if (draft.ddl.schema().isStrict() && !kind.equals("vector")) {
+        requireFewDimensions(kind, shape, positions);
+      }
       shape = shape.using(kind.equals("vector") ? null : kind, classes);
       kind = "vector";
     } else if (!classes.isEmpty()) {
@@ -369,6 +372,25 @@ record IndexDefinitions(TableDraft draft) {
       IndexMethods.validate(draft.ddl.schema(), table, index);
     }
     return index;
+  }
+
+  /// pgvector fits a vector into one page.
+  private void requireFewDimensions(String method, IndexShape shape, List<Integer> positions) {
+    IndexShape.Expression computed = shape.expressions().get(0);
+    SqlType type =
+        computed == null ? draft.columns.get(positions.getFirst()).type() : computed.type();
+    int most =
+        switch (type.name()) {
+          case "vector" -> 2000;
+          case "halfvec" -> 4000;
+          case "bit" -> 64_000;
+          default -> Integer.MAX_VALUE;
+        };
+    if (type.precision() > most) {
+      throw new SqlException(
+          SqlState.PROGRAM_LIMIT_EXCEEDED,
+          "column cannot have more than " + most + " dimensions for " + method + " index");
+    }
   }
 
   /// PostgreSQL cannot index every type, and has some operator classes only with their extension.

@@ -26,10 +26,7 @@ record Memberships(DdlContext ddl) {
     RoleNames roles = new RoleNames(ddl);
     for (Name member : command.members()) {
       for (Name group : command.groups()) {
-        if (!roles.skips(group) && !roles.skips(member)) {
-
-          change(command, roles.require(group).name(), roles.require(member));
-        }
+        change(command, roles.requireOrRestore(group).name(), roles.requireOrRestore(member));
       }
     }
   }

@@ -45,9 +45,9 @@ public final class Owners {
   /// is the caller.
   void set(Entry entry, @Nullable Name owner) {
     RoleNames roles = new RoleNames(ddl);
-    if (owner == null || !roles.skips(owner)) {
-      give(entry, owner == null ? ddl.statement().caller().user() : roles.require(owner).name());
-    }
+    give(
+        entry,
+        owner == null ? ddl.statement().caller().user() : roles.requireOrRestore(owner).name());
   }
 
   void set(AccessCommand.SetOwner command) {
@@ -66,15 +66,13 @@ public final class Owners {
       }
     } else {
       RoleNames roles = new RoleNames(ddl);
-      if (!roles.skips(command.owner())) {
-        String role = roles.require(command.owner()).name();
-        requireMayGiveTo(role);
-        new LargeObjectOwners(ddl)
-            .change(
-                command.name(),
-                true,
-                header -> header.with(header.grants().withOwner(rights().owner(role))));
-      }
+      String role = roles.requireOrRestore(command.owner()).name();
+      requireMayGiveTo(role);
+      new LargeObjectOwners(ddl)
+          .change(
+              command.name(),
+              true,
+              header -> header.with(header.grants().withOwner(rights().owner(role))));
     }
   }
 

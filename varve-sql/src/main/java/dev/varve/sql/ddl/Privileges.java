@@ -77,7 +77,8 @@ public final class Privileges {
     }
   }
 
-  /// A user can create a view of any table, so its owner's privileges also limit an administrator.
+  /// A user can create a view of any table, and in a dump an administrator creates the views of all
+  /// users. So a view's owner also limits an administrator.
   private static void checkViewOwners(StatementContext context, Prepared plan) {
     if (plan.views().isEmpty()) {
       return;
@@ -85,7 +86,6 @@ public final class Privileges {
     for (Write need : needs(plan)) {
       Entry view = need.through() == 0 ? null : context.schema().entry(need.through());
       if (view != null
-          && view.isStrict()
           && view.definition() instanceof View definition
           && !definition.securityInvoker()) {
         new Privileges(context).require(plan, need);
@@ -142,8 +142,7 @@ public final class Privileges {
 
   /// Checks that the caller may rebuild a table's indexes or refresh a materialized view.
   static void requireMaintain(StatementContext context, Entry table) {
-    if (!context.caller().isAdministrator()
-        && (table.isStrict() || !context.rights().allows(table, Privilege.OWNER))) {
+    if (!context.caller().isAdministrator()) {
       Privileges privileges = new Privileges(context);
       privileges.require(privileges.user, Privilege.MAINTAIN, table);
     }
@@ -190,7 +189,7 @@ public final class Privileges {
   static void requireUsage(TableDraft draft, Supplier<List<SqlType>> types) {
     StatementContext context = draft.ddl.statement();
     Entry table = draft.ddl.schema().catalog().find(draft.original.id());
-    if (context.caller().isAdministrator() || table == null || !table.isStrict()) {
+    if (context.caller().isAdministrator() || table == null) {
       return;
     }
     Privileges privileges = new Privileges(context);
@@ -341,10 +340,7 @@ public final class Privileges {
   }
 
   private void newName(@Nullable Entry relation) {
-    if (relation != null
-        && relation.id() != 0
-        && !schema.isTemporary(relation)
-        && (relation.isStrict() || relation.kind() == EntryKind.VIEW)) {
+    if (relation != null && relation.id() != 0 && !schema.isTemporary(relation)) {
       require(user, Privilege.CREATE, schema.entry(relation.namespace()));
     }
   }

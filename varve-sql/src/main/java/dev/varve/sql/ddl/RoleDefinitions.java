@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
@@ -13,6 +14,7 @@ import dev.varve.sql.catalog.Role.Attribute;
 import dev.varve.sql.catalog.ScramVerifier;
 import dev.varve.sql.syntax.AccessCommand;
 import dev.varve.sql.syntax.Name;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -43,15 +45,8 @@ record RoleDefinitions(DdlContext ddl) {
   }
 
   void create(AccessCommand.CreateRole create) {
-    requireAttribute(Attribute.CREATEROLE, "create a role");
-    String name = newName(create.name());
-    Role role = new Role(0, name, Set.of(Attribute.INHERIT)).with(Attribute.LOGIN, create.login());
-    if (!caller().isAdministrator()) {
-      Role creator = rights().require(caller().user());
-      List<Role.Membership> all = new ArrayList<>(creator.memberships());
-      all.add(new Role.Membership(name, Role.DEFAULT, true, false, false));
-      roles().save(creator.withMemberships(all));
-    }
+    Role role =
+        prepare(create.name(), Set.of(Attribute.INHERIT)).with(Attribute.LOGIN, create.login());
     AccessCommand.RoleOptions options = create.options();
     roles().save(configured(role, options));
     Memberships memberships = new Memberships(ddl);
@@ -59,6 +54,40 @@ record RoleDefinitions(DdlContext ddl) {
     memberships.grant(options.groups(), self, Map.of());
     memberships.grant(self, options.members(), Map.of());
     memberships.grant(self, options.admins(), Map.of("admin", true));
+  }
+
+  /// Creates a role that has only attributes.
+  void create(Name name, Set<Attribute> attributes) {
+    roles().save(prepare(name, attributes));
+  }
+
+  /// Returns a new role, which its creator may administer once it is saved.
+  private Role prepare(Name given, Set<Attribute> attributes) {
+    requireAttribute(Attribute.CREATEROLE, "create a role");
+    String name = newName(given);
+    if (!caller().isAdministrator()) {
+      Role creator = rights().require(caller().user());
+      List<Role.Membership> all = new ArrayList<>(creator.memberships());
+      all.add(new Role.Membership(name, Role.DEFAULT, true, false, false));
+      roles().save(creator.withMemberships(all));
+    }
+    return new Role(0, name, attributes);
+  }
+
+  /// Keeps connections in process from taking an unknown name for a new administrator's.
+  void requireRolesToExist() {
+    Catalog catalog = ddl.schema().catalog();
+    if (!DatabaseSettings.main(catalog).rolesMustExist()) {
+      Entry main = AlterDatabase.lock(ddl, new Name(Parser.DATABASE, 0));
+      ddl.editor().set(ddl.schema().with(main.with(DatabaseSettings.of(main).requiringRoles())));
+    }
+  }
+
+  /// A program that still connects under a former role's name must not become an administrator.
+  private void retire(Role role) {
+    if (role.is(Attribute.LOGIN)) {
+      requireRolesToExist();
+    }
   }
 
   /// Checks that a name is free, and takes away what a deleted account of that name has left.
@@ -128,10 +157,7 @@ record RoleDefinitions(DdlContext ddl) {
   }
 
   void alter(AccessCommand.AlterRole alter) {
-    if (roles().skips(alter.name())) {
-      return;
-    }
-    Role role = roles().require(alter.name());
+    Role role = roles().requireOrRestore(alter.name());
     AccessCommand.RoleOptions options = alter.options();
     boolean onlyPassword =
         options.attributes().isEmpty()
@@ -162,14 +188,12 @@ record RoleDefinitions(DdlContext ddl) {
     requireAdministers(role, "rename");
     requireDefinedInSql(role, "it cannot be renamed");
     requireUnused(role, SqlState.FEATURE_NOT_SUPPORTED);
+    retire(role);
     Owners.rename(ddl, role.name(), newName(rename.to()));
   }
 
   void set(AccessCommand.SetRole set) {
-    if (roles().skips(set.name())) {
-      return;
-    }
-    Role role = roles().require(set.name());
+    Role role = roles().requireOrRestore(set.name());
     if (!role.name().equals(caller().user())) {
       requireAdministers(role, "alter");
     }
@@ -211,6 +235,7 @@ record RoleDefinitions(DdlContext ddl) {
           roles().save(member.withMemberships(rest));
         }
       }
+      retire(role);
       ddl.editor().set(ddl.schema().without(role.id()));
     }
   }

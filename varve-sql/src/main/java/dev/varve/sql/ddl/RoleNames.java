@@ -1,5 +1,8 @@
 package dev.varve.sql.ddl;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Rights;
@@ -16,8 +19,8 @@ import java.util.Set;
 
 /// Resolves the roles that a statement names.
 record RoleNames(DdlContext ddl) {
-  /// The owners that every PostgreSQL database has.
-  private static final Set<String> FOREIGN_OWNERS = Set.of("postgres", "pg_database_owner");
+  /// PostgreSQL's name for the owner of the current database.
+  private static final String DATABASE_OWNER = "pg_database_owner";
 
   Rights rights() {
     return ddl.statement().rights();
@@ -27,6 +30,12 @@ record RoleNames(DdlContext ddl) {
     return switch (name.text()) {
       case AccessCommand.CURRENT_USER -> ddl.statement().caller().user();
       case AccessCommand.SESSION_USER -> ddl.statement().sessionUser();
+      case DATABASE_OWNER ->
+          requireNonNullElse(
+              DatabaseSettings.entry(ddl.schema().catalog(), ddl.schema().path().database())
+                  .grants()
+                  .owner(),
+              Role.DEFAULT);
       default -> name.text();
     };
   }
@@ -38,49 +47,34 @@ record RoleNames(DdlContext ddl) {
       throw new SqlException(
               SqlState.UNDEFINED_OBJECT,
               "role " + Names.quote(text.isEmpty() ? "public" : text) + " does not exist")
+          .withHint("Check the name, or run CREATE ROLE first.")
           .at(name.position());
     }
     return role;
   }
 
-  /// Returns whether a statement should leave out a role, and warns if so. A dump names the roles
-  /// of the server that it came from, and loads without them. Nothing is recorded under such a
-  /// name, so a later user of that name gains nothing.
-  boolean skips(Name name) {
+  /// Like [#require], but first creates a role that a dump names, without login. Its objects then
+  /// have no more privileges than they had where the dump was made.
+  Role requireOrRestore(Name name) {
     String text = text(name);
-    boolean restoring =
-        !ddl.schema().isStrict()
-            && !ddl.statement().settings().show("check_function_bodies").equals("on");
-    if (!(restoring || FOREIGN_OWNERS.contains(text))
-        || text.isEmpty()
-        || rights().find(text) != null) {
-      return false;
+    if (!text.isEmpty()
+        && ddl.statement().settings().restoresDump()
+        && rights().find(text) == null
+        && rights().has(ddl.statement().caller().user(), Role.Attribute.CREATEROLE)) {
+      new RoleDefinitions(ddl).create(name, Set.of(Role.Attribute.INHERIT));
+      ddl.statement().notice(Notice.ofRestoredRole(text));
     }
-    ddl.statement()
-        .notice(
-            Notice.warning(
-                SqlState.UNDEFINED_OBJECT,
-                "role "
-                    + Names.quote(text)
-                    + " does not exist, so it owns and is granted nothing; skipping"));
-    return true;
+    return require(name);
   }
 
-  /// Returns the names of grantees, of which `PUBLIC` can be one. Without a server any name is
-  /// accepted, because the store may have an account of that name. `REVOKE` also accepts a deleted
-  /// account. A strict session accepts only roles.
+  /// Returns the names of grantees, of which `PUBLIC` can be one. `REVOKE` also accepts a deleted
+  /// account that still holds something.
   List<String> grantees(List<Name> names, boolean revoke) {
     List<String> grantees = new ArrayList<>();
     for (Name name : names) {
       String text = text(name);
-      if (text.isEmpty() || (revoke && rights().isMentioned(text))) {
-        grantees.add(text);
-      } else if (!skips(name)) {
-        grantees.add(
-            (revoke || rights().isEmbedded()) && !ddl.schema().isStrict()
-                ? text
-                : require(name).name());
-      }
+      boolean known = text.isEmpty() || (revoke && rights().isMentioned(text));
+      grantees.add(known ? text : requireOrRestore(name).name());
     }
     return grantees;
   }

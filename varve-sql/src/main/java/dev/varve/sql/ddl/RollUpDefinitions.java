@@ -58,6 +58,10 @@ record RollUpDefinitions(DdlContext ddl) {
   void create(Entry view, Map<String, String> options) {
     RollUpPlan plan = RollUpPlan.of(ddl.schema(), ddl.functions(), view);
     RollUp.requireOrdinary(plan.source());
+    // A dump holds what an earlier release has accepted.
+    if (!ddl.statement().settings().restoresDump()) {
+      plan.requireFitForLateRows();
+    }
     Privileges.requireOwner(ddl.statement(), ddl.schema().entry(plan.source().id()));
     if (new RowSecurity(ddl.statement().rights())
         .restricts(ddl.schema().entry(plan.source().id()))) {
@@ -168,5 +172,12 @@ record RollUpDefinitions(DdlContext ddl) {
     TableDraft draft = new TableDraft(ddl, ddl.editor().lockDefinition(state));
     draft.series = SeriesOptions.alter(draft, retention(options));
     draft.save();
+    for (Table coarser : ddl.schema().catalog().timeSeries()) {
+      RollUp link = RollUp.of(coarser);
+      if (link != null && link.input() == state.id()) {
+        RollUpPlan.of(ddl.schema(), ddl.functions(), ddl.schema().entry(link.view()))
+            .requireFitForLateRows();
+      }
+    }
   }
 }

@@ -16,20 +16,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The texts of routines and triggers whose names were resolved when they were created.
-final class RoutineTexts {
+public final class RoutineTexts {
   /// A statement or a parameter's default.
   ///
   /// @param variables what the text can read; they also hold its bindings
   /// @param isDefault whether the text is an expression
   /// @param target the type of a default or of a function's result, or null
-  record Text(StoredQuery query, Variables variables, boolean isDefault, @Nullable SqlType target) {
+  public record Text(
+      StoredQuery query, Variables variables, boolean isDefault, @Nullable SqlType target) {
     /// Throws if another text would have an invalid label in this place.
     void check(Binder binder, String sql) {
       binder.seeing(variables).checkLabels(isDefault ? "SELECT " + sql : sql, target);
     }
 
     /// Binds another text in this place, and returns it with the positions of its names.
-    StoredQuery resolve(Binder binder, String sql) {
+    public StoredQuery resolve(Binder binder, String sql) {
       binder.seeing(variables);
       return isDefault ? binder.resolve(sql, List.of()) : binder.resolveStatement(sql);
     }
@@ -52,7 +53,7 @@ final class RoutineTexts {
 
   /// Returns a definition with other texts, which see the types of `schema`. Only routines and
   /// triggers have any.
-  static Definition replace(
+  public static Definition replace(
       Schema schema, Definition definition, Function<Text, StoredQuery> change) {
     if (definition instanceof Trigger trigger && trigger.when() != null) {
       Trigger.Condition when = trigger.when();

@@ -47,7 +47,6 @@ record Views(DdlContext ddl) {
       String text = ddl.newName(namespace, name);
       View view = new View(ddl.editor().newId(), text, columns, query, false, false);
       ddl.add(namespace, withOptions(view, name, create.options()));
-      markStrict(view.id());
       return;
     }
     DdlContext.requireKind(old, name, EntryKind.VIEW);
@@ -67,7 +66,6 @@ record Views(DdlContext ddl) {
     new Dependents(ddl).refine(old.id());
     new Dependents(ddl).requireCompatible(old, view.columns());
     put(view);
-    markStrict(view.id());
   }
 
   /// PostgreSQL can only add columns at the end of a view.
@@ -268,14 +266,5 @@ record Views(DdlContext ddl) {
       throw error(SqlState.INVALID_PARAMETER_VALUE, "view option", option, "must be true or false");
     }
     return on;
-  }
-
-  /// Nothing has checked that the owner may read the view's tables, so every reader must. In a
-  /// dump, an administrator creates the views of all users.
-  private void markStrict(int id) {
-    Entry entry = ddl.schema().entry(id);
-    if (!entry.isStrict()) {
-      ddl.put(entry.with(Entry.Flag.STRICT_PRIVILEGES, true));
-    }
   }
 }

@@ -22,12 +22,12 @@ public final class DatabaseUrl implements AutoCloseable {
 
   /// Returns the URL, to which options for a connection can be added.
   public String url() {
-    return Product.VARVE.prefix + location;
+    return VarveDriver.PREFIX + location;
   }
 
-  /// Returns the URL whose connections report PostgreSQL as their product.
+  /// Like [#throughPgJdbc], but a new database does not become strict.
   public String asPostgreSql() {
-    return Product.POSTGRESQL.prefix + location;
+    return PgJdbc.LENIENT_PREFIX + location;
   }
 
   /// Returns the URL whose connections are those of pgJDBC.

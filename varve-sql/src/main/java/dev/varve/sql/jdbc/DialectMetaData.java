@@ -22,7 +22,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public String getDatabaseProductName() {
-    return connection.product == Product.VARVE ? "Varve" : "PostgreSQL";
+    return "Varve";
   }
 
   @Override
@@ -32,9 +32,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public String getDatabaseProductVersion() {
-    return connection.product == Product.VARVE
-        ? VarveDriver.VERSION
-        : connection.session.settings().show("server_version");
+    return VarveDriver.VERSION;
   }
 
   @Override
@@ -89,9 +87,7 @@ abstract class DialectMetaData extends FeatureMetaData {
 
   @Override
   public String getUserName() throws SQLException {
-    return connection.product == Product.VARVE
-        ? ""
-        : String.valueOf(connection.query("SELECT session_user").getFirst().getFirst());
+    return String.valueOf(connection.query("SELECT session_user").getFirst().getFirst());
   }
 
   @Override

@@ -109,11 +109,7 @@ final class JdbcArray implements Array {
     SqlType element = array.type().element();
     // pgJDBC returns smallint elements as Short, although it returns such a column as Integer.
     Class<?> target =
-        element.kind() == SqlType.Kind.SMALLINT
-            ? Short.class
-            : JdbcTypes.code(element) == java.sql.Types.OTHER
-                ? JdbcTypes.javaClass(element)
-                : connection.product.javaClass(element);
+        element.kind() == SqlType.Kind.SMALLINT ? Short.class : JdbcTypes.javaClass(element);
     int[] lengths = array.size() == 0 ? new int[1] : array.lengths();
     return toJava(array, target, lengths);
   }

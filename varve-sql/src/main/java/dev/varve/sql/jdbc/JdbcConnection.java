@@ -9,9 +9,11 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Escapes;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -40,15 +42,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A connection: one session. It unwraps to its [Session], [Database] and [Store].
 final class JdbcConnection extends Unwrappable implements Connection {
   final Database database;
   final Session session;
-  final Aborts aborts;
+
   final String url;
-  final Product product;
 
   /// The open scrollable results. The session does not know of their memory and files.
   final Set<SqlResult> buffers = ConcurrentHashMap.newKeySet();
@@ -80,13 +82,34 @@ final class JdbcConnection extends Unwrappable implements Connection {
     }
   }
 
-  JdbcConnection(Database database, String url, Product product, Runnable onClose) {
-    this.product = product;
+  JdbcConnection(Database database, String url, String user, String name, Runnable onClose) {
     this.database = database;
     this.url = url;
     this.onClose = onClose;
-    session = database.session();
-    aborts = new Aborts(session);
+    Settings settings = new Settings();
+    session = database.session(settings, name, database.logIn(user, name), new Activity(settings));
+  }
+
+  /// Converts a statement's failure, which aborts the transaction if the connection asks for that.
+  SQLException failed(Throwable failure) {
+    session.noteError();
+    return Errors.of(failure);
+  }
+
+  /// Runs an action whose failure counts as a statement's.
+  <T> T call(Supplier<T> action) throws SQLException {
+    try {
+      return action.get();
+    } catch (RuntimeException | OutOfMemoryError e) {
+      throw failed(e);
+    }
+  }
+
+  /// Like pgJDBC's, a commit of an aborted transaction is a rollback.
+  private void rollBackIfAborted() {
+    if (session.isAborted()) {
+      session.rollback();
+    }
   }
 
   @Override
@@ -125,14 +148,14 @@ final class JdbcConnection extends Unwrappable implements Connection {
   List<Command> parse(String text) throws SQLException {
     String sql = nativeSQL(text);
     if (Splitter.isSingle(sql)) {
-      return List.of(aborts.call(() -> session.prepare(sql)));
+      return List.of(call(() -> session.prepare(sql)));
     }
     List<Command> commands = new ArrayList<>(1);
     for (Splitter script = new Splitter(sql); script.hasNext(); ) {
       String next = script.next();
       // A single statement keeps its comments, so that an error's position refers to the text.
       String statement = commands.isEmpty() && !script.hasNext() ? sql : next;
-      commands.add(aborts.call(() -> session.prepare(statement)));
+      commands.add(call(() -> session.prepare(statement)));
     }
     return commands;
   }
@@ -146,7 +169,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   List<List<@Nullable Object>> query(String sql, @Nullable Object... parameters)
       throws SQLException {
     open();
-    Errors.run(aborts::requireUsable);
+
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.toList();
     } catch (RuntimeException e) {
@@ -221,7 +244,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   public void setAutoCommit(boolean value) throws SQLException {
     open();
     if (value != session.autoCommit()) {
-      Errors.run(aborts::beforeCommit);
+      Errors.run(this::rollBackIfAborted);
     }
     Errors.run(() -> session.autoCommit(value));
   }
@@ -234,14 +257,13 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public void commit() throws SQLException {
     Session open = transactional();
-    Errors.run(aborts::beforeCommit);
+    Errors.run(this::rollBackIfAborted);
     Errors.run(open::commit);
   }
 
   @Override
   public void rollback() throws SQLException {
     Errors.run(transactional()::rollback);
-    aborts.recovered();
   }
 
   @Override
@@ -249,7 +271,6 @@ final class JdbcConnection extends Unwrappable implements Connection {
     open();
     String key = key(savepoint);
     Errors.run(() -> session.rollbackTo(key));
-    aborts.recovered();
   }
 
   @Override
@@ -260,7 +281,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public Savepoint setSavepoint(@Nullable String name) throws SQLException {
     String key = name != null ? name : "unnamed " + ++savepoints;
-    aborts.run(() -> session.savepoint(key));
+    Errors.run(() -> session.savepoint(key));
     return new JdbcSavepoint(savepoints, name, key);
   }
 
@@ -268,7 +289,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   public void releaseSavepoint(Savepoint savepoint) throws SQLException {
     open();
     String key = key(savepoint);
-    aborts.run(() -> session.release(key));
+    Errors.run(() -> session.release(key));
   }
 
   @Override
@@ -360,7 +381,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
   @Override
   public void setSchema(@Nullable String schema) throws SQLException {
     Session open = open();
-    Errors.run(aborts::requireUsable);
+
     Errors.call(
             () ->
                 open.execute(

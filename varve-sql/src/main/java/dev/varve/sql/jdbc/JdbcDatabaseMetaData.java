@@ -65,11 +65,8 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
     }
   }
 
-  private final Product product;
-
   JdbcDatabaseMetaData(JdbcConnection connection) {
     super(connection);
-    product = connection.product;
   }
 
   /// The empty pattern stands for the schemas that need not be named.
@@ -303,11 +300,11 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
               r.schema(),
               r.name(),
               c.name(),
-              product.code(c.type()),
-              product.typeName(c.type(), Product.isAutoIncrement(c)),
-              product.precision(c.type()),
+              JdbcTypes.code(c.type()),
+              c.type().name(),
+              JdbcTypes.precision(c.type()),
               null,
-              product.scale(c.type()),
+              JdbcTypes.scale(c.type()),
               10,
               isRequired(c) ? columnNoNulls : columnNullable,
               r.comment(c),
@@ -321,7 +318,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
               null,
               null,
               null,
-              yes(Product.isAutoIncrement(c)),
+              yes(JdbcTypes.isAutoIncrement(c)),
               yes(c.generatedSql() != null));
         }
       }
@@ -354,11 +351,11 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
       rows.add(
           bestRowSession,
           p.column().name(),
-          product.code(type),
-          product.typeName(type),
-          product.precision(type),
+          JdbcTypes.code(type),
+          type.name(),
+          JdbcTypes.precision(type),
           null,
-          product.scale(type),
+          JdbcTypes.scale(type),
           bestRowNotPseudo);
     }
     return rows.result(connection);
@@ -432,9 +429,9 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
       SqlType.Kind kind = type.kind();
       String quote = type.isNumeric() ? null : "'";
       rows.add(
-          product.typeName(type),
-          product.code(type),
-          product.precision(type),
+          type.name(),
+          JdbcTypes.code(type),
+          JdbcTypes.precision(type),
           quote,
           quote,
           null,
@@ -487,7 +484,7 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
             null,
             code,
             entry.comments().get(Entry.SELF),
-            domain == null ? null : product.code(domain.base()));
+            domain == null ? null : JdbcTypes.code(domain.base()));
       }
     }
     return rows.result(connection, "DATA_TYPE", "TYPE_SCHEM", "TYPE_NAME");

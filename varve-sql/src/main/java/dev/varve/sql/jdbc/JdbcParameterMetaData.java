@@ -8,10 +8,9 @@ import java.util.List;
 /// Describes a statement's parameters, as far as their use reveals their types.
 final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaData {
   private final List<SqlType> types;
-  private final Product product;
 
-  JdbcParameterMetaData(List<SqlType> types, Product product) {
-    this.product = product;
+  JdbcParameterMetaData(List<SqlType> types) {
+
     this.types = types;
   }
 
@@ -47,17 +46,17 @@ final class JdbcParameterMetaData extends Unwrappable implements ParameterMetaDa
 
   @Override
   public int getParameterType(int index) throws SQLException {
-    return product.code(type(index));
+    return JdbcTypes.code(type(index));
   }
 
   @Override
   public String getParameterTypeName(int index) throws SQLException {
-    return product.typeName(type(index));
+    return type(index).name();
   }
 
   @Override
   public String getParameterClassName(int index) throws SQLException {
-    return product.javaClass(type(index)).getName();
+    return JdbcTypes.javaClass(type(index)).getName();
   }
 
   @Override

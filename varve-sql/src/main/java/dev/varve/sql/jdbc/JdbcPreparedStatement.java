@@ -179,13 +179,13 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
       copy[i] = value(i + 1);
     }
     if (session.settings().isStrict() && commands.size() == 1 && copy.length > 0) {
-      var _ = aborts.call(() -> session.describe(commands.getFirst(), List.of(declared)));
+      var _ = connection.call(() -> session.describe(commands.getFirst(), List.of(declared)));
     }
     return copy;
   }
 
   private Optional<Prepared> describe(Command command) throws SQLException {
-    return aborts.call(() -> Optional.ofNullable(session.describe(command)));
+    return connection.call(() -> Optional.ofNullable(session.describe(command)));
   }
 
   @Override
@@ -284,7 +284,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
 
   @Override
   public ParameterMetaData getParameterMetaData() throws SQLException {
-    return new JdbcParameterMetaData(parameterTypes(), connection.product);
+    return new JdbcParameterMetaData(parameterTypes());
   }
 
   @Override

@@ -77,7 +77,7 @@ final class JdbcResultSet extends LabelledResultSet {
     } catch (RuntimeException e) {
       // Reading a result that a rollback has closed is no failure of a statement.
       boolean gone = e instanceof SqlException sql && sql.state() == SqlState.INVALID_CURSOR_STATE;
-      throw gone ? Errors.of(e) : statement.aborts.failed(e);
+      throw gone ? Errors.of(e) : statement.connection.failed(e);
     }
   }
 
@@ -118,11 +118,8 @@ final class JdbcResultSet extends LabelledResultSet {
       fetch.closeOnCompletion();
       return fetch.executeQuery("FETCH ALL FROM " + Parser.quote(value.toString()));
     } else if (target == Object.class && !(value instanceof Number)) {
-      chosen = connection.product.javaClass(value instanceof Point ? SqlType.POINT : type);
-    } else if (target == String.class
-        && value instanceof Boolean truth
-        && connection.product == Product.POSTGRESQL) {
-      return truth ? "t" : "f";
+      chosen = JdbcTypes.javaClass(value instanceof Point ? SqlType.POINT : type);
+
     } else if ((target == Blob.class || target == Clob.class || target == NClob.class)
         && LargeObjects.isReference(type)) {
       byte[] content = LargeObjects.read(connection, value);

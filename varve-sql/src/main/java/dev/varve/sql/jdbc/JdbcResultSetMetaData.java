@@ -15,12 +15,10 @@ import java.util.List;
 final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaData {
   private final List<ResultColumn> columns;
   private final Session session;
-  private final Product product;
 
   JdbcResultSetMetaData(List<ResultColumn> columns, JdbcConnection connection) {
     this.columns = columns;
     session = connection.session;
-    product = connection.product;
   }
 
   private ResultColumn column(int index) throws SQLException {
@@ -61,19 +59,18 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public int getColumnType(int index) throws SQLException {
-    return product.code(column(index).type());
+    return JdbcTypes.code(column(index).type());
   }
 
   @Override
   public String getColumnTypeName(int index) throws SQLException {
-    return product.typeName(
-        column(index).type(), product != Product.VARVE && isAutoIncrement(index));
+    return column(index).type().name();
   }
 
   @Override
   public String getColumnClassName(int index) throws SQLException {
     SqlType type = column(index).type();
-    Class<?> found = product.javaClass(type);
+    Class<?> found = JdbcTypes.javaClass(type);
     // A `geometry` without modifiers returns a point as a `Point`, and other shapes as text.
     return (found == String.class && type.equals(GeometryType.GEOMETRY) ? Object.class : found)
         .getName();
@@ -81,12 +78,12 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
 
   @Override
   public int getPrecision(int index) throws SQLException {
-    return product.precision(column(index).type());
+    return JdbcTypes.precision(column(index).type());
   }
 
   @Override
   public int getScale(int index) throws SQLException {
-    return product.scale(column(index).type());
+    return JdbcTypes.scale(column(index).type());
   }
 
   @Override
@@ -108,7 +105,7 @@ final class JdbcResultSetMetaData extends Unwrappable implements ResultSetMetaDa
     Table table = Errors.call(session::schema).findTable(column(index).tableId());
     return table != null
         && table.columns().stream()
-            .anyMatch(c -> Product.isAutoIncrement(c) && c.name().equals(name));
+            .anyMatch(c -> JdbcTypes.isAutoIncrement(c) && c.name().equals(name));
   }
 
   @Override

@@ -37,7 +37,6 @@ class JdbcStatement extends StatementSettings {
 
   final JdbcConnection connection;
   final Session session;
-  final Aborts aborts;
 
   private final List<String> batch = new ArrayList<>();
   private final Deque<SqlResult> pending = new ArrayDeque<>(1);
@@ -52,7 +51,6 @@ class JdbcStatement extends StatementSettings {
     super(scrolls);
     this.connection = connection;
     session = connection.session;
-    aborts = connection.aborts;
   }
 
   @Override
@@ -98,7 +96,8 @@ class JdbcStatement extends StatementSettings {
   private SqlResult buffered(SqlResult rows) throws SQLException {
     long limit = maxRows == 0 ? Long.MAX_VALUE : maxRows;
     SqlResult buffer =
-        aborts.call(() -> ScrollableResult.copy(session, connection.database.store(), rows, limit));
+        connection.call(
+            () -> ScrollableResult.copy(session, connection.database.store(), rows, limit));
     connection.buffers.add(buffer);
     return buffer;
   }
@@ -146,16 +145,16 @@ class JdbcStatement extends StatementSettings {
   final void run(Command command, Object[] values, @Nullable GeneratedKeys keys)
       throws SQLException {
     try {
-      Command admitted = aborts.admit(command);
+
       pending.add(
           keepReturned(
-              admitted,
+              command,
               keys,
-              session.execute(admitted, values, cancellation, collect(admitted, keys))));
-      aborts.recovered();
+              session.execute(command, values, cancellation, collect(command, keys))));
+
     } catch (RuntimeException e) {
       discard();
-      throw aborts.failed(e);
+      throw connection.failed(e);
     } finally {
       collectWarnings();
     }
@@ -202,7 +201,7 @@ class JdbcStatement extends StatementSettings {
       discard();
       throw e;
     } finally {
-      aborts.endImplicit();
+      session.endImplicit(false);
     }
   }
 
@@ -233,15 +232,15 @@ class JdbcStatement extends StatementSettings {
   final long[] runBatch(Consumer<LongConsumer> body) throws SQLException {
     LongStream.Builder counts = LongStream.builder();
     try {
-      aborts.requireUsable();
+
       body.accept(counts);
       return counts.build().toArray();
     } catch (RuntimeException e) {
       generated = null;
-      SQLException cause = aborts.failed(e);
+      SQLException cause = connection.failed(e);
       long[] done = counts.build().toArray();
       boolean kept =
-          session.inTransaction() && !aborts.isAborted() && !cause.getSQLState().startsWith("40");
+          session.inTransaction() && !session.isAborted() && !cause.getSQLState().startsWith("40");
       String message =
           "the batch "
               + (kept ? "stopped" : "was rolled back")
@@ -277,22 +276,22 @@ class JdbcStatement extends StatementSettings {
       throws SQLException {
     String sql = translate(text);
     start();
-    if (Splitter.isSingle(sql) || aborts.call(() -> checkAll(sql, check)) == 1) {
-      Command command = aborts.call(() -> session.prepare(sql));
+    if (Splitter.isSingle(sql) || connection.call(() -> checkAll(sql, check)) == 1) {
+      Command command = connection.call(() -> session.prepare(sql));
       run(Errors.call(() -> check.apply(command)), NO_VALUES, keys);
       return;
     }
     try {
       for (Splitter script = new Splitter(sql); script.hasNext(); ) {
         Errors.run(session::beginImplicit);
-        run(aborts.call(() -> session.prepare(script.next())), NO_VALUES, keys);
+        run(connection.call(() -> session.prepare(script.next())), NO_VALUES, keys);
       }
       Errors.run(() -> session.endImplicit(true));
     } catch (SQLException e) {
       discard();
       throw e;
     } finally {
-      aborts.endImplicit();
+      session.endImplicit(false);
     }
   }
 
@@ -358,7 +357,7 @@ class JdbcStatement extends StatementSettings {
   public ResultSet executeQuery(String sql) throws SQLException {
     requireText();
     return query(
-        escapes ? connection.parse(sql) : List.of(aborts.call(() -> session.prepare(sql))),
+        escapes ? connection.parse(sql) : List.of(connection.call(() -> session.prepare(sql))),
         NO_VALUES);
   }
 

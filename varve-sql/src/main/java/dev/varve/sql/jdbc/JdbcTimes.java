@@ -46,7 +46,7 @@ final class JdbcTimes {
     c.setTime(value);
     int nanos =
         value instanceof Timestamp t ? t.getNanos() : c.get(Calendar.MILLISECOND) * 1_000_000;
-    LocalDateTime local = fields(c).withNano(nanos / 1000 * 1000);
+    LocalDateTime local = fields(c).withNano(nanos);
     if (value instanceof Time) {
       int offset = c.getTimeZone().getOffset(value.getTime()) / 1000;
       return expected.isSame(TimeTzType.TYPE)
@@ -56,13 +56,13 @@ final class JdbcTimes {
     if (expected.kind() != SqlType.Kind.TIMESTAMPTZ) {
       return value instanceof Date
           ? DateTimes.date(local.toLocalDate().toEpochDay())
-          : DateTimes.timestamp(DateTimes.micros(local));
+          : DateTimes.timestamp(DateTimes.roundedMicros(local));
     }
     Instant instant =
         value instanceof Date
             ? Instant.ofEpochMilli(millis(local.toLocalDate().atStartOfDay(), zone))
             : Instant.ofEpochMilli(value.getTime()).with(ChronoField.NANO_OF_SECOND, nanos);
-    return DateTimes.instant(DateTimes.micros(instant));
+    return DateTimes.instant(DateTimes.roundedMicros(instant));
   }
 
   /// Returns a result as an object of the target class, or null if that is no date or time class.

@@ -1,5 +1,6 @@
 package dev.varve.sql.jdbc;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.RoutineType;
 import dev.varve.sql.type.SqlType;
@@ -85,5 +86,9 @@ final class JdbcTypes {
       case OffsetDateTime _ -> SqlType.TIMESTAMPTZ;
       case null, default -> SqlType.NULL;
     };
+  }
+
+  static boolean isAutoIncrement(Column column) {
+    return column.autoIncrement() || column.sequenceId() != 0;
   }
 }

@@ -1,7 +1,9 @@
 package dev.varve.sql.jdbc;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.Interval;
@@ -150,8 +152,8 @@ final class JdbcValues {
     try {
       if (target == Boolean.class
           && value instanceof Number n
-          && (n.doubleValue() == 0 || n.doubleValue() == 1)) {
-        return n.doubleValue() == 1;
+          && (n instanceof Long || n.doubleValue() == 0 || n.doubleValue() == 1)) {
+        return n.doubleValue() != 0;
       }
       SqlType direct = DIRECT.get(target);
       return direct != null
@@ -189,6 +191,7 @@ final class JdbcValues {
       case "java.math.BigInteger" -> decimal(value).toBigInteger();
       case "byte[]" -> binary(value);
       case "float[]" -> ((float[]) Casts.convert(value, SqlType.VECTOR)).clone();
+      case "double[]" -> doubles(value, type, session);
       case "java.time.Duration" -> duration((Interval) Casts.convert(value, SqlType.INTERVAL));
       case "java.util.Map" -> ((Hstore) Casts.convert(value, HstoreType.HSTORE)).toMap();
       case "java.io.InputStream" -> new ByteArrayInputStream(binary(value));
@@ -203,6 +206,16 @@ final class JdbcValues {
         yield PgObjects.out(output(value, type, session), type, target);
       }
     };
+  }
+
+  private static double[] doubles(Object value, SqlType type, TypeContext session) {
+    ArrayValue array =
+        (ArrayValue) Casts.convert(value, type, SqlType.DOUBLE.array(), false, session);
+    if (array.dimensions() > 1 || array.elements().contains(null)) {
+      throw new SqlException(
+          SqlState.CANNOT_COERCE, "a double[] has one dimension and no nulls; use getArray");
+    }
+    return array.elements().stream().mapToDouble(each -> (Double) requireNonNull(each)).toArray();
   }
 
   /// Returns the text that a client of the server receives, except that a boolean is a word.

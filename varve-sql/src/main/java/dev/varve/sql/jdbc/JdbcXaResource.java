@@ -105,10 +105,7 @@ final class JdbcXaResource implements XAResource {
     requireCurrent(xid);
     require(!associated, XAException.XAER_PROTO, "the branch has not been ended");
     try {
-      require(
-          !failed && !connection.aborts.isAborted(),
-          XAException.XA_RBROLLBACK,
-          "the branch has failed");
+      require(!failed && !session.isAborted(), XAException.XA_RBROLLBACK, "the branch has failed");
       session.execute(statement).close();
     } catch (SqlException e) {
       boolean unknown =
@@ -130,7 +127,7 @@ final class JdbcXaResource implements XAResource {
     associated = false;
     if (!session.isClosed()) {
       session.rollback();
-      connection.aborts.recovered();
+
       session.autoCommit(localAutoCommit);
     }
   }

@@ -41,7 +41,7 @@ public final class Locations {
           new Mistake(
               ":|[a-z][\\w+.-]+:",
               "its prefix is unknown; write jdbc:varve:DIR or jdbc:varve:mem:NAME, with"
-                  + " postgresql: before DIR or mem: to report PostgreSQL"));
+                  + " postgresql: before DIR or mem: for pgJDBC"));
 
   private Locations() {}
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// The stores that the driver has opened. Connections to one location share a store, which closes
 /// with the last of them.
 final class OpenDatabases {
-  private static final String PRODUCT = "product";
+  static final String PRODUCT = "product";
   private static final String KEEP_OPEN = "keep-open";
   private static final String KEY_FILE = "key-file";
   private static final String KEY_PROVIDER = "key-provider";
@@ -60,25 +60,28 @@ final class OpenDatabases {
   private OpenDatabases() {}
 
   static Connection connect(String url, Properties properties) throws SQLException {
-    if (hasPrefix(url, PgJdbc.PREFIX)) {
-      return PgJdbc.connect(url.substring(PgJdbc.PREFIX.length()), properties);
-    }
+    String prefix =
+        Stream.of(PgJdbc.PREFIX, PgJdbc.LENIENT_PREFIX)
+            .filter(each -> hasPrefix(url, each))
+            .findFirst()
+            .orElse(VarveDriver.PREFIX);
+    String target = url.substring(prefix.length());
     try {
-      Product written =
-          hasPrefix(url, Product.POSTGRESQL.prefix) ? Product.POSTGRESQL : Product.VARVE;
-      String[] parts = url.substring(written.prefix.length()).split("[?;]", 2);
+      String[] parts = target.split("[?;]", 2);
+      if (usesPgJdbc(prefix, parts.length > 1 ? parts[1] : "", properties)) {
+        return PgJdbc.connect(target, prefix.equals(PgJdbc.PREFIX), properties);
+      }
       SessionOptions own = new SessionOptions(properties);
       Map<String, String> options =
           options(parts.length > 1 ? parts[1] : "", properties, own::take);
-      Product product = product(written, options.remove(PRODUCT));
-      // Some tools look for the product in the URL.
-      String reported = product.prefix + url.substring(written.prefix.length());
+      options.remove(PRODUCT);
       return share(
           parts[0],
           options,
           lease -> {
             JdbcConnection connection =
-                new JdbcConnection(lease.database(), reported, product, lease.release());
+                new JdbcConnection(
+                    lease.database(), url, own.user(), own.database(), lease.release());
             try {
               own.applyTo(connection);
             } catch (RuntimeException e) {
@@ -88,7 +91,11 @@ final class OpenDatabases {
             return connection;
           });
     } catch (IOException | RuntimeException e) {
-      throw Errors.of(cannotOpen(url, e));
+      // A rejected login keeps its SQLSTATE, as on a server.
+      throw Errors.of(
+          e instanceof SqlException error && error.code().matches("28...|3D000|42501|53300")
+              ? e
+              : cannotOpen(url, e));
     }
   }
 
@@ -135,17 +142,18 @@ final class OpenDatabases {
   /// directory takes precedence.
   private static boolean hasPrefix(String url, String prefix) {
     return url.startsWith(prefix)
-        && !new File(url.substring(Product.VARVE.prefix.length()).split("[?;]", 2)[0])
-            .isDirectory();
+        && !new File(url.substring(VarveDriver.PREFIX.length()).split("[?;]", 2)[0]).isDirectory();
   }
 
-  private static Product product(Product written, @Nullable String option) {
-    if (option == null) {
-      return Services.POSTGRESQL_BY_DEFAULT ? Product.POSTGRESQL : written;
+  /// The option `product` overrides the prefix `postgresql:` and the adapters.
+  private static boolean usesPgJdbc(String prefix, String query, Properties properties) {
+    String option = options(query, properties, (_, _) -> true).get(PRODUCT);
+    if (option == null || prefix.equals(PgJdbc.PREFIX)) {
+      return !prefix.equals(VarveDriver.PREFIX) || Services.POSTGRESQL_BY_DEFAULT;
     }
     return switch (option.toLowerCase(Locale.ROOT)) {
-      case "varve" -> Product.VARVE;
-      case "postgresql" -> Product.POSTGRESQL;
+      case "varve" -> false;
+      case "postgresql" -> true;
       default -> throw new UsageException("product must be varve or postgresql, not " + option);
     };
   }
@@ -235,7 +243,7 @@ final class OpenDatabases {
 
   private static Store open(
       Object location, Map<String, String> options, @Nullable KeyProvider keys) {
-    StoreOptions requested = apply(options, StoreOptions.defaults());
+
     if (!(location instanceof Path directory)) {
       if (keys != null) {
         throw new UsageException("a memory database has no files to encrypt; omit the key");
@@ -243,11 +251,12 @@ final class OpenDatabases {
       if (location instanceof String name && name.startsWith(DatabaseUrl.PREFIX)) {
         throw new UsageException("the database has been closed");
       }
-      return Varve.inMemory(requested);
+      return Varve.inMemory(apply(options, StoreOptions.defaults()));
     }
     StoreBuilder builder =
         keys == null ? Varve.builder(directory) : Varve.builder(directory).key(keys);
-    return (options.isEmpty() ? builder : builder.options(requested)).open();
+    options.forEach(builder::option);
+    return builder.open();
   }
 
   private static StoreOptions apply(Map<String, String> options, StoreOptions base) {

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.kv.UsageException;
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -19,19 +20,27 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.sql.XAConnection;
 
-/// Connects PostgreSQL's own driver to a database in this process. The application supplies that
-/// driver, in the version that it uses elsewhere.
+/// Connects PostgreSQL's own driver to a database in this process. It is loaded by name, so that an
+/// application can leave it out.
 final class PgJdbc {
   static final String PREFIX = VarveDriver.PREFIX + "pg:";
+
+  /// The same with `strict=false`.
+  static final String LENIENT_PREFIX = VarveDriver.PREFIX + "postgresql:";
+
+  /// The option that decides whether a new database becomes strict.
+  static final String STRICT = "strict";
 
   private static final String DATABASE = "database";
   private static final String SERVER = "jdbc:postgresql://localhost/";
 
   private PgJdbc() {}
 
-  /// Returns a connection of pgJDBC, given what follows [#PREFIX] in a URL.
-  static Connection connect(String target, Properties properties) throws SQLException {
+  /// Returns a connection of pgJDBC, given what follows the prefix of a URL.
+  static Connection connect(String target, boolean strict, Properties properties)
+      throws SQLException {
     Driver driver = driver();
     String[] parts = target.split("[?;]", 2);
     String query = parts.length > 1 ? parts[1] : "";
@@ -45,10 +54,23 @@ final class PgJdbc {
               properties,
               (name, value) -> {
                 forDriver.put(name, requireNonNullElse(value, ""));
-                return known.contains(name) || name.equals(DATABASE);
+                return known.contains(name) || name.matches("database|strict|abort-on-error");
               });
     } catch (UsageException e) {
       throw Errors.of(OpenDatabases.cannotOpen(PREFIX + target, e));
+    }
+    forStore.remove(OpenDatabases.PRODUCT);
+    forStore.put(
+        STRICT,
+        requireNonNullElse(
+            forDriver.remove(STRICT), properties.getProperty(STRICT, String.valueOf(strict))));
+    String aborts = forDriver.remove("abort-on-error");
+    if (aborts != null && !SessionOptions.isTrue(aborts)) {
+      forDriver.putIfAbsent("autosave", "always");
+    }
+    if (properties.getProperty("user", "").isEmpty()) {
+      // The driver would name the user of the operating system.
+      forDriver.putIfAbsent("user", Role.DEFAULT);
     }
     String database =
         requireNonNullElse(
@@ -57,6 +79,19 @@ final class PgJdbc {
     forDriver.put("socketFactory", VarveSocketFactory.class.getName());
     forDriver.put("socketFactoryArg", URLEncoder.encode(parts[0] + query(forStore), UTF_8));
     return requireNonNull(driver.connect(SERVER + database + query(forDriver), properties));
+  }
+
+  /// Returns pgJDBC's XA connection around one of its connections.
+  static XAConnection withXa(Connection connection) throws SQLException {
+    try {
+      return Class.forName("org.postgresql.xa.PGXAConnection")
+          .asSubclass(XAConnection.class)
+          .getConstructor(Class.forName("org.postgresql.core.BaseConnection"))
+          .newInstance(connection);
+    } catch (ReflectiveOperationException e) {
+      connection.close();
+      throw new SQLException("pgJDBC cannot open an XA connection", "08001", e);
+    }
   }
 
   private static String query(Map<String, String> options) {
@@ -82,7 +117,7 @@ final class PgJdbc {
       throw Errors.of(
           new SqlException(
               SqlState.UNABLE_TO_CONNECT,
-              PREFIX + " needs PostgreSQL's driver; add the dependency org.postgresql:postgresql",
+              "this URL needs PostgreSQL's driver; add the dependency org.postgresql:postgresql",
               e));
     }
   }

@@ -7,27 +7,15 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Types;
 import java.sql.SQLException;
-import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Converts to and from pgJDBC's `PGobject` and its subclasses, which hold a type's name and a
-/// value's text. Varve does not depend on that driver, so it uses reflection.
+/// value's text. The direct driver works without that library, so it uses reflection.
 final class PgObjects {
   private static final String BASE = "org.postgresql.util.PGobject";
-  private static final @Nullable Class<?> OBJECT = find(BASE);
-  private static final @Nullable Class<?> INTERVAL = find("org.postgresql.util.PGInterval");
-  private static final @Nullable Class<?> POINT = find("org.postgresql.geometric.PGpoint");
 
   private PgObjects() {}
-
-  private static @Nullable Class<?> find(String name) {
-    try {
-      return Class.forName(name);
-    } catch (ClassNotFoundException _) {
-      return null;
-    }
-  }
 
   static boolean isPgObject(Class<?> type) {
     for (Class<?> each = type; each != null; each = each.getSuperclass()) {
@@ -36,19 +24,6 @@ final class PgObjects {
       }
     }
     return false;
-  }
-
-  /// Returns pgJDBC's class for a type without a JDBC code, or `otherwise` if that driver is not on
-  /// the class path.
-  static Class<?> classFor(SqlType type, Class<?> otherwise) {
-    Class<?> found =
-        switch (type.kind()) {
-          case UUID -> null;
-          case INTERVAL -> INTERVAL;
-          case POINT -> POINT;
-          default -> otherwise == Map.class ? null : OBJECT;
-        };
-    return Objects.requireNonNullElse(found, otherwise);
   }
 
   /// Converts a value without a catalog. JSON keeps its type, since several operators also take

@@ -86,7 +86,7 @@ abstract class RoutineMetaData extends DialectMetaData {
   private Parameter parameter(List<@Nullable Object> row) {
     PgType builtIn = PgType.find((Long) requireNonNull(row.get(6)));
     SqlType type = builtIn == null ? null : builtIn.type();
-    Product product = connection.product;
+
     return new Parameter(
         text(row, 0),
         text(row, 1),
@@ -94,8 +94,8 @@ abstract class RoutineMetaData extends DialectMetaData {
         text(row, 3),
         (Long) requireNonNull(row.get(4)),
         text(row, 5),
-        type != null ? product.code(type) : code(text(row, 8), text(row, 9)),
-        type != null && product == Product.VARVE ? type.name() : text(row, 7));
+        type != null ? JdbcTypes.code(type) : code(text(row, 8), text(row, 9)),
+        type != null ? type.name() : text(row, 7));
   }
 
   /// Returns the code of a type that the user defined.

@@ -3,6 +3,7 @@ package dev.varve.sql.jdbc;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.setting.LoginOptions;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import java.net.URLDecoder;
@@ -19,12 +20,19 @@ import org.jspecify.annotations.Nullable;
 final class SessionOptions {
   static final List<String> NAMES =
       List.of(
-          "options", "currentSchema", "ApplicationName", "readOnly", "autosave", "abort-on-error");
+          "user",
+          "database",
+          "options",
+          "currentSchema",
+          "ApplicationName",
+          "readOnly",
+          "autosave",
+          "abort-on-error");
 
   /// The options of pgJDBC that concern only its login, its network or its speed.
   private static final Set<String> IGNORED =
       Set.of(
-          ("user password ssl sslmode sslcert sslkey sslrootcert sslpassword sslfactory gssEncMode"
+          ("password ssl sslmode sslcert sslkey sslrootcert sslpassword sslfactory gssEncMode"
                   + " channelBinding connectTimeout loginTimeout socketTimeout cancelSignalTimeout"
                   + " tcpKeepAlive tcpNoDelay targetServerType loadBalanceHosts"
                   + " assumeMinServerVersion binaryTransfer defaultRowFetchSize preferQueryMode"
@@ -65,6 +73,14 @@ final class SessionOptions {
     return name.equals("stringtype") || IGNORED.contains(name);
   }
 
+  String user() {
+    return values.getOrDefault("user", "");
+  }
+
+  String database() {
+    return values.getOrDefault("database", Parser.DATABASE);
+  }
+
   void applyTo(JdbcConnection connection) {
     Settings settings = connection.session.settings();
     for (String name : NAMES) {
@@ -73,6 +89,7 @@ final class SessionOptions {
         continue;
       }
       switch (name) {
+        case "user", "database" -> {}
         case "options" -> LoginOptions.apply(value, settings);
         case "currentSchema" -> settings.start("search_path", value);
         case "ApplicationName" -> settings.start("application_name", value);
@@ -81,13 +98,13 @@ final class SessionOptions {
             connection.session.modes(null, true);
           }
         }
-        case "autosave" -> connection.aborts.enabled = !savesEachStatement(value);
-        default -> connection.aborts.enabled = isTrue(value);
+        case "autosave" -> connection.session.abortOnError(!savesEachStatement(value));
+        default -> connection.session.abortOnError(isTrue(value));
       }
     }
   }
 
-  private static boolean isTrue(String value) {
+  static boolean isTrue(String value) {
     return Boolean.TRUE.equals(Casts.assign(value, SqlType.BOOLEAN));
   }
 

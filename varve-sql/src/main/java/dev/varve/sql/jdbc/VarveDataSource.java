@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -19,52 +20,44 @@ import org.jspecify.annotations.Nullable;
 public final class VarveDataSource implements DataSource {
   private final Database database;
 
-  /// Null for connections of pgJDBC.
-  private final @Nullable Product product;
+  private final Function<DatabaseUrl, String> address;
 
   private volatile @Nullable PrintWriter logWriter;
   private volatile int loginTimeout;
 
   /// Creates a source whose connections are sessions of the database.
   public VarveDataSource(Database database) {
-    this(database, Product.VARVE);
+    this(database, url -> url.url() + "?product=varve");
   }
 
-  private VarveDataSource(Database database, @Nullable Product product) {
+  private VarveDataSource(Database database, Function<DatabaseUrl, String> address) {
     this.database = database;
-    this.product = product;
+    this.address = address;
   }
 
-  /// Creates a source whose connections report PostgreSQL as their product, as those of a
-  /// `jdbc:varve:postgresql:` URL do.
+  /// Like [#throughPgJdbc], but a new database does not become strict.
   public static VarveDataSource asPostgreSql(Database database) {
-    return new VarveDataSource(database, Product.POSTGRESQL);
+    return new VarveDataSource(database, DatabaseUrl::asPostgreSql);
   }
 
   /// Creates a source whose connections are those of pgJDBC, as for a `jdbc:varve:pg:` URL.
   public static VarveDataSource throughPgJdbc(Database database) {
-    return new VarveDataSource(database, null);
+    return new VarveDataSource(database, DatabaseUrl::throughPgJdbc);
   }
 
   @Override
   public Connection getConnection() throws SQLException {
-    if (product == null) {
-      return getConnection(Role.DEFAULT, "");
-    }
-    return Errors.call(() -> new JdbcConnection(database, product.prefix, product, () -> {}));
+    return getConnection(Role.DEFAULT, "");
   }
 
-  /// The password is ignored. So is the user, unless the source is [#throughPgJdbc] and a role has
-  /// that name.
+  /// Connects as a role. The password is ignored.
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
-    if (product != null) {
-      return getConnection();
-    }
+
     Properties login = new Properties();
     login.setProperty("user", requireNonNullElse(user, Role.DEFAULT));
     try (DatabaseUrl url = new DatabaseUrl(database)) {
-      return OpenDatabases.connect(url.throughPgJdbc(), login);
+      return OpenDatabases.connect(address.apply(url), login);
     }
   }
 

@@ -1,13 +1,18 @@
 package dev.varve.sql.jdbc;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.varve.sql.wire.local.Lease;
 import dev.varve.sql.wire.local.LocalSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Properties;
 import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
 
 /// The `socketFactory` through which pgJDBC reaches a database in this process. Its
 /// `socketFactoryArg` is what follows `jdbc:varve:pg:` in a URL, with the store's options.
@@ -56,12 +61,23 @@ public final class VarveSocketFactory extends SocketFactory {
   private Lease open() {
     String[] parts = target.split("[?;]", 2);
     try {
+      Map<String, @Nullable String> own = new HashMap<>();
+      Map<String, String> options =
+          OpenDatabases.options(
+              parts.length > 1 ? parts[1] : "",
+              new Properties(),
+              (name, value) -> {
+                own.put(name, value);
+                return name.equals(PgJdbc.STRICT);
+              });
+      boolean strict = SessionOptions.isTrue(requireNonNullElse(own.get(PgJdbc.STRICT), "true"));
       return OpenDatabases.share(
           parts[0],
-          OpenDatabases.options(
-              parts.length > 1 ? parts[1] : "", new Properties(), (_, _) -> false),
+          options,
           lease -> {
-            lease.database().makeStrictIfNew();
+            if (strict) {
+              lease.database().makeStrictIfNew();
+            }
             return lease;
           });
     } catch (IOException | RuntimeException e) {

@@ -1,10 +1,14 @@
 package dev.varve.sql.jdbc;
 
+import static java.util.Objects.requireNonNullElse;
+
+import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Database;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Properties;
 import java.util.logging.Logger;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -41,20 +45,24 @@ public final class VarveXADataSource implements XADataSource {
 
   @Override
   public XAConnection getXAConnection() throws SQLException {
+    return getXAConnection(Role.DEFAULT, "");
+  }
+
+  /// Connects as a role. The password is ignored.
+  @Override
+  public XAConnection getXAConnection(String user, String password) throws SQLException {
+    Properties login = new Properties();
+    login.setProperty("user", requireNonNullElse(user, Role.DEFAULT));
     Connection connection =
         url.isEmpty() && database != null
-            ? new VarveDataSource(database).getConnection()
-            : new VarveDriver().connect(url, null);
+            ? new VarveDataSource(database).getConnection(user, password)
+            : new VarveDriver().connect(url, login);
     if (connection == null) {
       throw Errors.invalid("the data source needs a URL that starts with " + VarveDriver.PREFIX);
     }
-    return new JdbcXaConnection((JdbcConnection) connection);
-  }
-
-  /// An embedded database has no users, so both arguments are ignored.
-  @Override
-  public XAConnection getXAConnection(String user, String password) throws SQLException {
-    return getXAConnection();
+    return connection instanceof JdbcConnection direct
+        ? new JdbcXaConnection(direct)
+        : PgJdbc.withXa(connection);
   }
 
   @Override

@@ -281,6 +281,12 @@ public final class Scalars {
         name, BoundFunction.of(type, args.stream().map(Scalar::type).toList(), body, traits), args);
   }
 
+  /// Returns an array of values that have its element type.
+  public static Scalar array(SqlType element, List<Scalar> values) {
+    return call(
+        "ARRAY", element.array(), values, Primitive.ARRAY, ScalarFunction.Trait.ACCEPTS_NULL);
+  }
+
   /// Returns a row of an anonymous type.
   public static Scalar row(List<String> names, List<Scalar> values) {
     RowType type = RowType.anonymous(names, values.stream().map(Scalar::type).toList());

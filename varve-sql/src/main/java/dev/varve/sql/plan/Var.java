@@ -15,6 +15,7 @@ public final class Var implements Scalar {
   private final int ordinal;
   private boolean nullable;
   private boolean padded;
+  private boolean inOptionalRow;
   private boolean used;
   private boolean implicit;
   private boolean assigned;
@@ -68,6 +69,17 @@ public final class Var implements Scalar {
   public void markNullable() {
     nullable = true;
     padded = true;
+  }
+
+  /// Records that the column is null where a change has no such row, as in `RETURNING old.*`.
+  public void markInOptionalRow() {
+    markNullable();
+    inOptionalRow = true;
+  }
+
+  /// Returns whether [#markInOptionalRow] was called.
+  public boolean isInOptionalRow() {
+    return inOptionalRow;
   }
 
   /// Returns whether an outer join can produce nulls in this column.

@@ -12,6 +12,7 @@ import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -22,6 +23,9 @@ import java.util.TreeMap;
 
 /// Lets sessions into databases.
 record Admission(SqlStore store) {
+  /// Every script of `pg_dumpall` connects to this one. It shows the main database, read-only.
+  private static final String TEMPLATE = "template1";
+
   private static final List<Setting<?>> RESTRICTED =
       SettingTable.all().stream()
           .filter(each -> each.is(Setting.Trait.PRIVILEGED) || each.is(Setting.Trait.IDENTITY))
@@ -30,7 +34,8 @@ record Admission(SqlStore store) {
   /// Returns the database that a name selects, or throws if the user may not connect to it.
   Entry select(String name, Caller user) {
     Catalog catalog = store.schema().catalog();
-    Entry database = DatabaseSettings.selected(catalog, name);
+    Entry database =
+        DatabaseSettings.selected(catalog, name.equals(TEMPLATE) ? Parser.DATABASE : name);
     if (!isSuperuser(user) && !new Rights(catalog, user).allows(database, Privilege.CONNECT)) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
@@ -66,14 +71,17 @@ record Admission(SqlStore store) {
     }
   }
 
-  /// Applies the stored settings of a database and a user.
-  void configure(Settings settings, Entry database, Caller user, Zone home) {
+  /// Applies the stored settings of a user, and of the database that a name has selected.
+  void configure(Settings settings, Entry database, String name, Caller user, Zone home) {
     DatabaseSettings stored = DatabaseSettings.of(database);
     Map<String, String> values = new TreeMap<>(stored.values());
     Role role = Role.stored(store.schema().catalog(), user.user());
     if (role != null) {
       values.putAll(role.settingsIn(Role.ALL_DATABASES));
       values.putAll(role.settingsIn(database.id()));
+    }
+    if (name.equals(TEMPLATE)) {
+      values.put("default_transaction_read_only", "on");
     }
     values.entrySet().removeIf(each -> !mayBecome(user, each.getKey(), each.getValue()));
     settings.inherit(values, stored.keepsUtc(), home);

@@ -1,5 +1,7 @@
 package dev.varve.sql.session;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.DatabaseSettings;
@@ -55,6 +57,14 @@ record Controls(Session session) {
     Transactions transactions = session.transactions;
     switch (control) {
       case Statement.Begin begin -> begin(begin);
+      case Statement.Commit commit when transactions.hasFailed() -> {
+        warn(SqlState.IN_FAILED_SQL_TRANSACTION, Transactions.ROLLED_BACK);
+        end(transactions::rollback, commit.chain());
+      }
+      case Statement.PrepareTransaction _ when transactions.hasFailed() -> {
+        warn(SqlState.IN_FAILED_SQL_TRANSACTION, Transactions.ROLLED_BACK);
+        transactions.rollback();
+      }
       case Statement.Commit commit -> end(transactions::commit, commit.chain());
       case Statement.Rollback(Name savepoint, _) when savepoint != null ->
           transactions.rollbackTo(savepoint.text());
@@ -67,12 +77,7 @@ record Controls(Session session) {
       case Statement.SetTransaction set when set.session() -> settings().execute(set);
       case Statement.SetTransaction set -> set(set, "SET TRANSACTION");
       case Statement.SetSnapshot set -> transactions.require().importSnapshot(set.id());
-      case Statement.SetOption set when namesAbsentOwner(set) -> {
-        warn(
-            SqlState.UNDEFINED_OBJECT,
-            "the role does not exist, so the session returns to its own user");
-        set(new Statement.Reset(set.name()), null);
-      }
+      case Statement.SetOption set when namesAbsentOwner(set) -> restoreOwner(set);
       case Statement.SetOption set -> set(set, set.local() ? "SET LOCAL" : null);
       case Statement.SetConstraints set -> setConstraints(set);
       case Statement.Reset reset -> set(reset, null);
@@ -158,7 +163,7 @@ record Controls(Session session) {
       session.autoCommit(autoCommit);
     }
     session.settings().disinherit();
-    admission.configure(session.settings(), database, user, session.settings().home());
+    admission.configure(session.settings(), database, name, user, session.settings().home());
     session.interrupts.enterDatabase(database.id());
   }
 
@@ -166,10 +171,17 @@ record Controls(Session session) {
   private boolean namesAbsentOwner(Statement.SetOption set) {
     return set.name().text().equals(SettingTable.SESSION_AUTHORIZATION.name())
         && set.values() != null
-        && !session.settings().isStrict()
-        && !session.settings().show("check_function_bodies").equals("on")
+        && session.settings().restoresDump()
         && session.interrupts.identity(session.store).rights().find(set.values().getFirst())
             == null;
+  }
+
+  private void restoreOwner(Statement.SetOption set) {
+    String role = requireNonNull(set.values()).getFirst();
+    set(new Statement.Reset(set.name()), null);
+    session.execute("CREATE ROLE " + Names.quote(role)).close();
+    session.interrupts.notices().add(Notice.ofRestoredRole(role));
+    set(set, null);
   }
 
   private void signal(Consumer<Signals> action) {

@@ -6,9 +6,11 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.catalog.Caller;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ddl.IndexUpgrade;
@@ -41,9 +43,12 @@ import dev.varve.sql.storage.shard.ShardVerifier;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Channels;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.time.Zone;
+import dev.varve.sql.upgrade.DefinitionUpgrade;
+import dev.varve.sql.upgrade.HomeZone;
 import dev.varve.sql.upgrade.SequenceRepair;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
@@ -67,6 +72,7 @@ public final class Database implements AutoCloseable {
     final TemporaryObjects temporary;
     final IndexUpgrade indexUpgrade;
     final SequenceRepair sequenceRepair;
+    final DefinitionUpgrade definitionUpgrade;
     int handles;
 
     Shared(Storage storage) {
@@ -95,6 +101,7 @@ public final class Database implements AutoCloseable {
 
       indexUpgrade = new IndexUpgrade(tables, functions);
       sequenceRepair = new SequenceRepair(tables);
+      definitionUpgrade = new DefinitionUpgrade(tables, functions);
       if (storage.isLocal()) {
         upgradeIfDue();
       }
@@ -102,8 +109,9 @@ public final class Database implements AutoCloseable {
     }
 
     void upgradeIfDue() {
-      indexUpgrade.runIfDue();
       sequenceRepair.runIfDue();
+      definitionUpgrade.runIfDue();
+      indexUpgrade.runIfDue();
     }
   }
 
@@ -197,23 +205,52 @@ public final class Database implements AutoCloseable {
     shared.tables.register(kind);
   }
 
-  /// Opens a session in auto-commit mode. It has the database's time zone, or else the JVM's.
+  /// Opens a session of the administrator `default` on the main database, in auto-commit mode.
   public Session session() {
-    Settings settings = new Settings();
-    return session(
-        settings, Zone.ofJvm(), Parser.DATABASE, Caller.EMBEDDED, new Activity(settings));
+    return session(new Settings());
   }
 
-  /// Opens a session that takes over a client's settings. The default time zone is UTC.
+  /// Like [#session()], and takes over a client's settings.
   public Session session(Settings settings) {
-    return session(settings, Parser.DATABASE, Caller.EMBEDDED, new Activity(settings));
+    return open(settings, Parser.DATABASE, localLogin().application(), new Activity(settings));
   }
 
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
-  /// user may not connect.
+  /// user may not connect. An error does not abort a transaction; the caller decides that.
   public Session session(Settings settings, String database, Caller user, Activity activity) {
     shared.upgradeIfDue();
-    return session(settings, Zone.UTC, database, user, activity);
+    Session session = open(settings, database, user, activity);
+    session.abortOnError(false);
+    return session;
+  }
+
+  /// Returns the user that a connection in process runs as, or throws. An empty name is `default`.
+  /// The first unknown name that a store meets becomes that of an administrator.
+  ///
+  /// @param database is created for an administrator if it is missing and the main one is empty
+  public Caller logIn(String user, String database) {
+    Caller caller = localLogin().as(user);
+    Catalog catalog = shared.tables.schema().catalog();
+    if (!DatabaseSettings.exists(catalog, database)
+        && !shared.tables.isReadOnly()
+        && Rights.isSuperuser(catalog, caller.accounts(), caller.user())
+        && DatabaseSettings.isMainEmpty(catalog)) {
+      createIfMissing(database);
+    }
+    return caller;
+  }
+
+  private LocalLogin localLogin() {
+    return new LocalLogin(shared.tables, shared.functions);
+  }
+
+  /// Creates a database with this name, unless there is one.
+  public synchronized void createIfMissing(String name) {
+    if (!DatabaseSettings.exists(shared.tables.schema().catalog(), name)) {
+      try (Session session = session()) {
+        session.execute("CREATE DATABASE " + Names.quote(name)).close();
+      }
+    }
   }
 
   /// Returns the coordinator of the distributed tables, or null unless this leads a cluster.
@@ -254,8 +291,8 @@ public final class Database implements AutoCloseable {
     return Role.stored(shared.tables.schema().catalog(), name);
   }
 
-  private synchronized Session session(
-      Settings settings, Zone home, String name, Caller user, Activity activity) {
+  private synchronized Session open(
+      Settings settings, String name, Caller user, Activity activity) {
     if (closed) {
       throw new SqlException(SqlState.CONNECTION_DOES_NOT_EXIST, "the database is closed");
     }
@@ -263,7 +300,8 @@ public final class Database implements AutoCloseable {
     Entry database = admission.select(name, user);
     admission.requireBelowLimit(user);
     admission.requireAllowed(settings, user);
-    admission.configure(settings, database, user, home);
+    Zone former = user.accounts().isInProcess() ? Zone.ofJvm() : Zone.UTC;
+    admission.configure(settings, database, name, user, HomeZone.of(shared.tables, former));
     Session session =
         new Session(shared.tables, store, shared.functions, settings, activity, this::release);
     session.caller(user);

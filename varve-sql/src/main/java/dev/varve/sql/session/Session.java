@@ -54,8 +54,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs statements, one at a time, in at most one transaction. Every failure is a [SqlException].
 ///
-/// A failed statement changes nothing and leaves the transaction usable, except that SQLSTATEs
-/// 40001 and 40P01 abort it until it is rolled back, at least to its last savepoint.
+/// A failed statement changes nothing, and aborts its transaction until that is rolled back, at
+/// least to its last savepoint. See [#abortOnError].
 ///
 /// @threads safe; calls other than [#cancel] wait for each other
 /// @lifetime until [#close]
@@ -77,6 +77,7 @@ public final class Session implements AutoCloseable {
   private final SqlMemory.Account memory;
   long lastInsertId;
   private long held;
+  private boolean abortsOnError = true;
   private Activities.@Nullable Defaults defaults;
   private volatile boolean closed;
 
@@ -110,7 +111,34 @@ public final class Session implements AutoCloseable {
   /// Parses one statement, or finds it among those used recently.
   public synchronized Command prepare(String sql) {
     requireOpen();
-    return commands.prepare(sql);
+    try {
+      return commands.prepare(sql);
+    } catch (SqlException e) {
+      noteError();
+      throw e;
+    }
+  }
+
+  /// Sets whether an error aborts the transaction. If not, the transaction continues, except after
+  /// SQLSTATEs 40001 and 40P01.
+  public synchronized void abortOnError(boolean value) {
+    abortsOnError = value;
+  }
+
+  /// Treats an error that the caller has found like that of a statement.
+  public synchronized void noteError() {
+    if (abortsOnError
+        && !closed
+        && !routines.runner.isRunning()
+        && interrupts.activity().termination() == null) {
+      var _ = transactions.current(); // The statement may have failed before it started one.
+      transactions.abort();
+    }
+  }
+
+  /// Returns whether the open transaction accepts only a rollback because of an error.
+  public synchronized boolean isAborted() {
+    return transactions.hasFailed();
   }
 
   /// Plans a query or DML to learn its column and parameter types. Returns null for other commands.
@@ -316,7 +344,9 @@ public final class Session implements AutoCloseable {
       return action.get();
     } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
       store.observeAll(interrupts);
-      throw tracker.failed(Failures.translate(e)).in(sql);
+      SqlException error = tracker.failed(Failures.translate(e)).in(sql);
+      noteError();
+      throw error;
     } finally {
       transactions.settle();
       interrupts.exit();
@@ -338,6 +368,11 @@ public final class Session implements AutoCloseable {
       interrupts.notices().clear();
     }
     Statement statement = command.takeExecuted();
+    if (!(statement instanceof Statement.Rollback
+        || statement instanceof Statement.Commit
+        || statement instanceof Statement.PrepareTransaction)) {
+      transactions.requireUsable();
+    }
     Controls.verify(this, command);
     if (settings().isStrict() && !command.isPlanned()) {
       StrictStatements.check(this, statement);
@@ -555,7 +590,8 @@ public final class Session implements AutoCloseable {
                 }));
   }
 
-  /// Commits the open transaction, if any. The transaction ends even if this fails.
+  /// Commits the open transaction, if any. The transaction ends even if this fails, as it does for
+  /// an aborted one.
   public synchronized void commit() {
     requireOpen();
     interrupts.forgetCancelled();
@@ -572,7 +608,7 @@ public final class Session implements AutoCloseable {
   }
 
   /// Undoes the open transaction's work since its last savepoint, or else all of it, and releases
-  /// the locks of that work. The caller must roll back before it runs other statements.
+  /// the locks of that work. Other statements then fail until a rollback.
   public synchronized void abort() {
     transactions.abort();
   }
@@ -580,7 +616,7 @@ public final class Session implements AutoCloseable {
   /// Sets a savepoint, which hides any earlier one of the same name.
   public synchronized void savepoint(String name) {
     requireOpen();
-    transactions.savepoint(name);
+    control(() -> transactions.savepoint(name));
   }
 
   /// Undoes everything after a savepoint, which stays.
@@ -590,7 +626,16 @@ public final class Session implements AutoCloseable {
 
   /// Forgets a savepoint and all later ones.
   public synchronized void release(String name) {
-    transactions.release(name);
+    control(() -> transactions.release(name));
+  }
+
+  private void control(Runnable action) {
+    try {
+      action.run();
+    } catch (SqlException e) {
+      noteError();
+      throw e;
+    }
   }
 
   /// Returns whether a transaction is open.

@@ -133,7 +133,10 @@ final class StreamingResult implements SqlResult {
         exhausted = row == null;
         return loads && row != null ? loaded(row) : row;
       } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-        throw session.tracker.failed(Failures.translate(e));
+        SqlException error = session.tracker.failed(Failures.translate(e));
+        close();
+        session.noteError();
+        throw error;
       } finally {
         if (outside) {
           session.interrupts.exit();

@@ -14,6 +14,8 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.changes.SubscriptionProgress;
 import dev.varve.sql.txn.Activity;
+import dev.varve.sql.type.time.Zone;
+import dev.varve.sql.upgrade.HomeZone;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -32,7 +34,9 @@ public final class SubscriberSession implements AutoCloseable {
     Entry database = DatabaseSettings.entry(store.schema().catalog(), subscription.database());
     Settings settings = new Settings();
     String zone = SettingTable.TIME_ZONE.name();
-    settings.start(zone, DatabaseSettings.of(database).values().getOrDefault(zone, "UTC"));
+    DatabaseSettings stored = DatabaseSettings.of(database);
+    Zone home = stored.keepsUtc() ? Zone.UTC : HomeZone.peek(store);
+    settings.start(zone, stored.values().getOrDefault(zone, home.name()));
     settings.start("application_name", subscription.name());
     settings.start("session_replication_role", "replica");
     settings.start("search_path", "pg_catalog");
@@ -46,6 +50,7 @@ public final class SubscriberSession implements AutoCloseable {
             settings,
             new Activity(settings),
             ended -> store.activities().remove(ended.interrupts));
+    session.abortOnError(false);
     session.interrupts.enterDatabase(database.id());
     store.activities().add(session.interrupts);
   }

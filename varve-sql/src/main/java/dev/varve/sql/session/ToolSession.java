@@ -6,10 +6,12 @@ import dev.varve.sql.setting.SettingTable;
 public final class ToolSession {
   private ToolSession() {}
 
-  /// Returns a session that accepts all of Varve's SQL, even in a strict database.
+  /// Returns a session that accepts all of Varve's SQL, even in a strict database. Its transactions
+  /// continue after an error.
   public static Session open(Database database) {
     Session session = database.session();
     session.settings().setPermanently(SettingTable.STRICT, false);
+    session.abortOnError(false);
     return session;
   }
 }

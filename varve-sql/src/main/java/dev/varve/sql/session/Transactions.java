@@ -36,6 +36,8 @@ final class Transactions {
   private record Savepoint(
       String name, SqlTransaction.Mark mark, Settings.Mark settings, long cursors) {}
 
+  static final String ROLLED_BACK = "the transaction was rolled back because of an earlier error";
+
   boolean autoCommit = true;
   boolean implicit;
   private final SqlStore store;
@@ -46,6 +48,7 @@ final class Transactions {
   private final Cursors cursors;
   private final List<Savepoint> savepoints = new ArrayList<>();
   private @Nullable SqlTransaction open;
+  private boolean failed;
 
   Transactions(
       SqlStore store,
@@ -91,6 +94,7 @@ final class Transactions {
 
   /// Runs a statement in the current transaction, or else in one of its own.
   <T> T run(long lastInsertId, Function<StatementContext, T> body) {
+    requireUsable();
     SqlTransaction current = current();
     Settings.Mark before = settings.mark();
     long declared = cursors.mark();
@@ -217,6 +221,10 @@ final class Transactions {
   }
 
   void commit() {
+    if (failed) {
+      rollback();
+      throw new SqlException(SqlState.IN_FAILED_SQL_TRANSACTION, ROLLED_BACK);
+    }
     SqlTransaction ending = detach();
     if (ending != null) {
       finish(ending, null);
@@ -270,9 +278,10 @@ final class Transactions {
   /// Undoes the work since the last savepoint, or else all work, and so releases its locks. The
   /// transaction stays open until it is rolled back.
   void abort() {
-    if (open == null) {
+    if (open == null || failed) {
       return;
     }
+    failed = true;
     interrupts.activity().aborted(true);
     if (!savepoints.isEmpty() && !open.isEnded()) {
       undo(savepoints.getLast());
@@ -283,6 +292,19 @@ final class Transactions {
     settings.restoreModes(modes);
   }
 
+  /// Returns whether the open transaction was [aborted][#abort].
+  boolean hasFailed() {
+    return failed;
+  }
+
+  void requireUsable() {
+    if (failed) {
+      throw new SqlException(
+          SqlState.IN_FAILED_SQL_TRANSACTION,
+          "current transaction is aborted, commands ignored until end of transaction block");
+    }
+  }
+
   private @Nullable SqlTransaction detach() {
     SqlTransaction ending = open;
     if (ending != null) {
@@ -290,6 +312,7 @@ final class Transactions {
     }
     open = null;
     implicit = false;
+    failed = false;
     interrupts.activity().inTransaction(null);
     savepoints.clear();
     return ending;
@@ -303,6 +326,7 @@ final class Transactions {
   }
 
   void savepoint(String name) {
+    requireUsable();
     savepoints.add(new Savepoint(name, require().mark(), settings.mark(), cursors.mark()));
     noteSavepoints();
   }
@@ -313,6 +337,7 @@ final class Transactions {
 
   void rollbackTo(String name) {
     savepoints.subList(find(name) + 1, savepoints.size()).clear();
+    failed = false;
     interrupts.activity().aborted(false);
     undo(savepoints.getLast());
     require().resume();
@@ -326,6 +351,7 @@ final class Transactions {
   }
 
   void release(String name) {
+    requireUsable();
     List<Savepoint> released = savepoints.subList(find(name), savepoints.size());
     settings.restoreModes(released.getFirst().settings());
     released.clear();

@@ -1,5 +1,6 @@
 package dev.varve.sql.setting;
 
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlState;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ public record Notice(
   /// Returns a notice with a SQLSTATE.
   public static Notice of(SqlState state, String message) {
     return new Notice(Level.NOTICE, state, message, null);
+  }
+
+  /// Returns the notice that a role was created because a dump names it.
+  public static Notice ofRestoredRole(String name) {
+    return of("role " + Names.quote(name) + " was created without login; ALTER ROLE can allow one");
   }
 
   /// Returns a warning of a likely mistake.

@@ -543,6 +543,12 @@ public final class Settings implements TypeContext {
     return home;
   }
 
+  /// Returns whether the session loads a dump, all of which turn `check_function_bodies` off. A
+  /// strict session treats a dump like any other script.
+  public boolean restoresDump() {
+    return !get(SettingTable.CHECK_FUNCTION_BODIES) && !isStrict();
+  }
+
   /// A stored value that this version or JDK cannot read must not keep everyone from connecting.
   private <T> void setInitial(Setting<T> setting, String text) {
     try {

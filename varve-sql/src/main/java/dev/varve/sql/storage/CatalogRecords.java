@@ -1,5 +1,7 @@
 package dev.varve.sql.storage;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
@@ -16,6 +18,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.time.Zone;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -37,9 +40,10 @@ public record CatalogRecords(Keyspace keyspace) {
   private static final byte[] HEADER = {'h'};
   private static final byte[] TRANSACTION_LIMIT = {'x'};
   private static final byte[] UPGRADES = {'r'};
+  private static final byte[] ZONE = {'l'};
 
   /// The number of upgrade steps that this release knows.
-  private static final int UPGRADE_STEPS = 1;
+  private static final int UPGRADE_STEPS = 2;
 
   /// 2025-01-01, from which the transaction ids of release 0.3.0 counted microseconds.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
@@ -61,6 +65,21 @@ public record CatalogRecords(Keyspace keyspace) {
   /// Records the last upgrade step that is complete.
   public void putUpgrades(WriteBatch batch, int steps) {
     batch.put(keyspace, UPGRADES, ByteBuffer.allocate(Integer.BYTES).putInt(steps).array());
+  }
+
+  /// Returns the time zone of sessions that name none, or null if a release up to 0.4.0 created the
+  /// catalog. A new catalog takes the JVM's zone.
+  public @Nullable Zone readZone() {
+    byte[] name = keyspace.get(ZONE);
+    if (name == null) {
+      return keyspace.contains(HEADER) ? null : Zone.ofJvm();
+    }
+    return Zone.find(new String(name, UTF_8));
+  }
+
+  /// Records the zone that [#readZone] returns.
+  public void putZone(WriteBatch batch, Zone zone) {
+    batch.put(keyspace, ZONE, zone.name().getBytes(UTF_8));
   }
 
   /// Returns the ids of the spaces that have counters.
@@ -270,6 +289,7 @@ public record CatalogRecords(Keyspace keyspace) {
   void putHeader(WriteBatch batch, int lastId) {
     if (!keyspace.contains(HEADER)) {
       putUpgrades(batch, UPGRADE_STEPS);
+      putZone(batch, Zone.ofJvm());
     }
     batch.put(keyspace, HEADER, ByteBuffer.allocate(8).putInt(FORMAT).putInt(lastId).array());
   }

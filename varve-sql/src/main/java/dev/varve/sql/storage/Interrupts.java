@@ -224,7 +224,7 @@ public final class Interrupts implements LockOwner {
   }
 
   boolean tracksReads() {
-    return identity != null && identity.login() != Caller.EMBEDDED;
+    return identity != null && identity.login().awaitsDurability();
   }
 
   void observe(long commit) {

@@ -98,7 +98,6 @@ public final class RowRules {
   /// For each of those, the positions of the columns that it reads.
   private final int[][] operands;
 
-  private final int[] numbered;
   private final IndexKeys[] indexes;
 
   /// The enforced checks in order of name, which decides the one that a row is reported to violate.
@@ -145,10 +144,6 @@ public final class RowRules {
             .toArray(int[][]::new);
     separable =
         IntStream.range(0, columns.length).filter(i -> PieceWriter.isSeparable(table, i)).toArray();
-    numbered =
-        IntStream.range(0, columns.length)
-            .filter(i -> columns[i].sequenceId() != 0 && followsValues(columns[i]))
-            .toArray();
     checks =
         table.checks().stream()
             .filter(check -> check.validity().enforced())
@@ -373,7 +368,7 @@ public final class RowRules {
       Purpose purpose) {
     Column column = columns[ordinal];
     if (column.sequenceId() != 0) {
-      return number(context, column, given, purpose);
+      return number(context, column, given);
     }
     if (column.autoIncrement()) {
       return count(context, rows, column, given, purpose);
@@ -425,20 +420,9 @@ public final class RowRules {
         : given;
   }
 
-  /// Returns whether a column's sequence takes the place of a null, and continues after a greater
-  /// value. PostgreSQL does neither.
-  private static boolean followsValues(Column column) {
-    return column.autoIncrement() && column.generation() != Column.Generation.ALWAYS;
-  }
-
   /// Takes a value from a column's sequence, unless one is given.
-  private @Nullable Object number(
-      StatementContext context, Column column, @Nullable Object given, Purpose purpose) {
-    if (given != Column.DEFAULT
-        && (given != null
-            || purpose != Purpose.INSERT
-            || !followsValues(column)
-            || context.isStrict())) {
+  private @Nullable Object number(StatementContext context, Column column, @Nullable Object given) {
+    if (given != Column.DEFAULT) {
       return convert(context, given, column);
     }
     Sequences sequences = new Sequences(context);
@@ -449,29 +433,6 @@ public final class RowRules {
       context.generatedId = next;
     }
     return convert(context, next, column);
-  }
-
-  /// Returns whether a row that is not complete yet has a value that a sequence would follow.
-  public boolean givesNumber(@Nullable Object[] row) {
-    for (int i : numbered) {
-      if (row[i] != null && row[i] != Column.DEFAULT) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  /// Raises the sequences of the columns to which a stored row gave values of its own.
-  public void follow(StatementContext context, Object @Nullable [] old, @Nullable Object[] row) {
-    if (numbered.length > 0 && (context.role() == ShardRole.DATA_SHARD || context.isStrict())) {
-      return;
-    }
-    for (int i : numbered) {
-      if (row[i] instanceof Long id && (old == null || !id.equals(old[i]))) {
-        new Sequences(context).raise(columns[i].sequenceId(), id);
-        keepPosition(context, columns[i]);
-      }
-    }
   }
 
   /// A commit on another shard cannot store the position of a sequence, so it is stored ahead.

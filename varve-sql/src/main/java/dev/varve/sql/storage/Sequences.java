@@ -61,7 +61,7 @@ public record Sequences(StatementContext context) implements SequenceAccess {
   }
 
   /// Throws unless the caller may take a column's default from its sequence. An identity column
-  /// needs no privilege, nor does a serial column from before 0.3.0.
+  /// needs no privilege.
   @SuppressWarnings("ReferenceEquality")
   void requireUsable(Column column) {
     Caller caller = context.caller();
@@ -69,8 +69,7 @@ public record Sequences(StatementContext context) implements SequenceAccess {
       return;
     }
     int id = column.sequenceId();
-    if (!allows(id, Privilege.USAGE, Privilege.UPDATE)
-        && (!column.autoIncrement() || entry(id).isStrict())) {
+    if (!allows(id, Privilege.USAGE, Privilege.UPDATE)) {
       throw new SqlException(
               SqlState.INSUFFICIENT_PRIVILEGE, "permission denied for sequence " + entry(id).name())
           .withHint(

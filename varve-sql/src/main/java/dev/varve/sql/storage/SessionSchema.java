@@ -43,7 +43,7 @@ public final class SessionSchema {
       setting = currentSetting;
       user = currentUser;
     }
-    path = path.strict(settings.isStrict());
+    path = path.strict(settings.isStrict()).at(settings.zone());
     Searcher searcher = path.searcher();
     if (caller.isAdministrator()) {
       path = searcher == null ? path : path.by(null);
@@ -86,7 +86,12 @@ public final class SessionSchema {
     if (path.temporary() == 0) {
       path =
           new SearchPath(
-              path.names(), store.nextId(), path.database(), path.searcher(), path.strict());
+              path.names(),
+              store.nextId(),
+              path.database(),
+              path.searcher(),
+              path.strict(),
+              path.fixedZone());
     }
     return path.temporary();
   }

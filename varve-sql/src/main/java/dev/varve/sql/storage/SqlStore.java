@@ -196,6 +196,15 @@ public final class SqlStore {
         .count();
   }
 
+  /// Uses other forms of some entries without storing them. It must precede the first session.
+  public synchronized void assume(List<Entry> entries) {
+    Catalog catalog = schema.catalog();
+    for (Entry entry : entries) {
+      catalog = catalog.with(entry.id(), entry);
+    }
+    schema = entries.isEmpty() ? schema : new Schema(catalog.committed(), SearchPath.PUBLIC);
+  }
+
   void load(CatalogRecords catalog) {
     lastId.set(catalog.readHeader());
     borrowed.load(catalog.keyspace());

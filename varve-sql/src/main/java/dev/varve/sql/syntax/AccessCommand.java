@@ -85,11 +85,7 @@ public sealed interface AccessCommand {
 
   /// `CREATE DATABASE`.
   record CreateDatabase(
-      Name name,
-      @Nullable Name owner,
-      @Nullable String locale,
-      @Nullable Name template,
-      boolean isTemplate)
+      Name name, @Nullable Name owner, @Nullable Name template, boolean isTemplate)
       implements AccessCommand {}
 
   /// `ALTER DATABASE ... IS_TEMPLATE`.

@@ -4,16 +4,21 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the statements that create, rename and drop databases.
 record DatabaseParser(Tokens in) {
-  /// The options that choose an order of text, and those without an effect here.
+  /// The options that choose an order of text or the classes of characters.
   private static final Set<String> LOCALES =
-      Tokens.words("builtin_locale icu_locale lc_collate locale");
+      Tokens.words("builtin_locale icu_locale lc_collate lc_ctype locale");
 
-  private static final Set<String> HINTS =
-      Tokens.words("collation_version encoding lc_ctype locale_provider strategy");
+  /// The options that cannot change a result. The provider `icu` would order even `C` otherwise.
+  private static final Pattern ACCEPTED =
+      Pattern.compile(
+          "(collation_version|strategy) .*|encoding (utf-?8|unicode|6)"
+              + "|locale_provider (libc|builtin)|tablespace pg_default|connection limit -1"
+              + "|allow_connections true");
 
   /// Parses a statement, or returns null if the next one is of another kind.
   @Nullable Ddl statement() {
@@ -55,7 +60,6 @@ record DatabaseParser(Tokens in) {
   private Ddl create() {
     Name name = in.name();
     Name owner = null;
-    String locale = null;
     Name template = null;
     boolean isTemplate = false;
     in.accept("with");
@@ -85,16 +89,20 @@ record DatabaseParser(Tokens in) {
       }
       String value = in.optionValue();
       String pair = option + " " + value.toLowerCase(Locale.ROOT);
-      if (LOCALES.contains(option)) {
-        locale = value;
-      } else if (!HINTS.contains(option)
-          && !pair.matches("tablespace pg_default|connection limit -1|allow_connections true")) {
+      if (LOCALES.contains(option) || pair.equals("locale_provider icu")) {
+        if (!value.matches("(?i)c(\\.utf-?8)?|posix")) {
+          throw in.unsupported("the database option " + option + " " + value)
+              .withHint(
+                  "A database orders text by code point. Omit the locale, and give the columns that"
+                      + " need a language's order a collation, such as COLLATE \"en-x-icu\".");
+        }
+      } else if (!ACCEPTED.matcher(pair).matches()) {
         throw in.unsupported("the database option " + pair);
       }
     }
     return AccessParser.of(
         "CREATE DATABASE",
         name,
-        new AccessCommand.CreateDatabase(name, owner, locale, template, isTemplate));
+        new AccessCommand.CreateDatabase(name, owner, template, isTemplate));
   }
 }

@@ -79,10 +79,11 @@ final class ExprParser {
 
   private Expr expression(int minimum) {
     int outer = in.enter();
-    Expr left = prefixed(in.operatorSchema());
+    int start = in.position();
+    Expr left = in.ended(prefixed(in.operatorSchema()), start);
     for (int level = precedence(0); level >= minimum; level = precedence(0)) {
       String schema = in.operatorSchema();
-      left = qualified(infix(left, level), schema);
+      left = in.ended(qualified(infix(left, level), schema), start);
       if (level == COMPARISON
           && precedence(0) == COMPARISON
           && left instanceof Expr.Operation plain
@@ -317,7 +318,11 @@ final class ExprParser {
     int at = in.position();
     return switch (in.peek().kind()) {
       case NUMBER -> number("", at);
-      case STRING -> new Expr.Literal(in.next().text(), at);
+      case STRING ->
+          in.atNationalString()
+              ? new Expr.Cast(
+                  new Expr.Literal(in.next().text(), at), new TypeName("bpchar", List.of(), at), at)
+              : new Expr.Literal(in.next().text(), at);
       case HEX -> hex(at);
       case PARAMETER -> composites.path(in.parameter());
       case WORD -> word(at);
@@ -334,7 +339,7 @@ final class ExprParser {
         Casts.parse(radix + in.next().text(), BitType.BIT, TypeContext.DEFAULT), at);
   }
 
-  /// Whole bytes are a `bytea`, and other digits a bit string.
+  /// Whole bytes stay bytes here, since most become a `bytea`. The binder decides their type.
   private Expr hex(int at) {
     String digits = in.peek().text();
     if (!digits.chars().allMatch(HexFormat::isHexDigit)) {

@@ -105,6 +105,15 @@ public final class Parser {
     return parser.finish(parser.queries.exprs.expression());
   }
 
+  /// Parses a statement or an expression, and returns the places of its expressions.
+  public static Spans spans(String sql, boolean isExpression) {
+    Parser parser = new Parser(sql, _ -> {});
+    Spans spans = new Spans();
+    parser.in.spans = spans;
+    var _ = isExpression ? parser.finish(parser.queries.exprs.expression()) : parse(parser, sql);
+    return spans;
+  }
+
   /// Parses the name of a type.
   public static TypeName parseType(String sql) {
     Parser parser = new Parser(sql, _ -> {});

@@ -2,6 +2,7 @@ package dev.varve.sql.syntax;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A query: common table expressions, a body, an order and a row limit.
@@ -126,7 +127,8 @@ public record Query(
       @Nullable Expr on,
       List<Name> using,
       boolean natural,
-      int position)
+      int position,
+      Set<String> wholeRows)
       implements From {}
 
   /// The join types.

@@ -350,14 +350,20 @@ final class QueryParser {
         && LABELS_AFTER_AS.contains(in.peek().text())) {
       in.nonstandard("Write AS before this name.");
     }
-    return new Query.Item(expr, in.accept("as") || in.atName() ? in.label().text() : null);
+    String alias = in.accept("as") || in.atName() ? in.label().text() : null;
+    if (in.spans != null && alias == null) {
+      in.spans.unnamed.put(expr, in.end());
+    }
+    return new Query.Item(expr, alias);
   }
 
   Query.From from() {
     int outer = in.enter();
     Query.From from = joined();
     while (in.accept(",")) {
-      from = new Query.Join(JoinKind.INNER, from, joined(), null, List.of(), false, in.position());
+      from =
+          new Query.Join(
+              JoinKind.INNER, from, joined(), null, List.of(), false, in.position(), Set.of());
       in.chain();
     }
     in.leave(outer);
@@ -380,13 +386,18 @@ final class QueryParser {
     in.expect("join");
     Query.From right = table();
     in.expect("on");
-    return new Query.Join(kind, left, right, exprs.expression(), List.of(), false, at);
+    return new Query.Join(
+        kind, left, right, exprs.expression(), List.of(), false, at, wholeRows(kind));
+  }
+
+  private Set<String> wholeRows(JoinKind kind) {
+    return kind == JoinKind.INNER || kind == JoinKind.ASOF ? Set.of() : in.possibleWholeRows();
   }
 
   private Query.From join(Query.From left) {
     int at = in.position();
     if (in.accept("cross", "join")) {
-      return new Query.Join(JoinKind.INNER, left, table(), null, List.of(), false, at);
+      return new Query.Join(JoinKind.INNER, left, table(), null, List.of(), false, at, Set.of());
     }
     if (in.accept("asof")) {
       return asofJoin(left, at);
@@ -401,18 +412,20 @@ final class QueryParser {
     in.accept(kind == JoinKind.INNER ? "inner" : "outer");
     in.expect("join");
     if (natural) {
-      return new Query.Join(kind, left, table(), null, List.of(), true, at);
+      return new Query.Join(kind, left, table(), null, List.of(), true, at, wholeRows(kind));
     }
     int outer = in.enter();
     Query.From right = joined();
     in.leave(outer);
     if (in.accept("using")) {
       Query.From join =
-          new Query.Join(kind, left, right, null, in.parenthesized(in::name), false, at);
+          new Query.Join(
+              kind, left, right, null, in.parenthesized(in::name), false, at, wholeRows(kind));
       return in.accept("as") ? new Query.Aliased(join, in.name(), List.of(), true) : join;
     }
     in.expect("on");
-    return new Query.Join(kind, left, right, exprs.expression(), List.of(), false, at);
+    return new Query.Join(
+        kind, left, right, exprs.expression(), List.of(), false, at, wholeRows(kind));
   }
 
   private Query.From table() {

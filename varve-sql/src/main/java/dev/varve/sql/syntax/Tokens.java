@@ -7,6 +7,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -78,6 +79,11 @@ system_user tablesample to user variadic verbose\
 
   private long reported;
 
+  /// Receives the place of each expression, if the caller asks for that.
+  @Nullable Spans spans;
+
+  private @Nullable Set<String> wholeRows;
+
   /// @param memory receives changes of the size of the tree, and may throw
   Tokens(String sql, int offset, LongConsumer memory) {
     if (sql.length() > Parser.MAX_LENGTH) {
@@ -93,6 +99,40 @@ system_user tablesample to user variadic verbose\
     this.memory = memory;
     lexer = new Lexer(sql, offset);
     current = lex();
+  }
+
+  /// Returns the names that may stand for a table's whole row: those before `.*`, and those that
+  /// occur without a column more often than their declaration does.
+  Set<String> possibleWholeRows() {
+    if (wholeRows == null) {
+      wholeRows = new HashSet<>();
+      Set<String> seen = new HashSet<>();
+      Lexer all = new Lexer(sql);
+      for (Token name = all.next(), next = all.next(); name.kind() != Kind.END; ) {
+        Token third = all.next();
+        if ((name.kind() == Kind.WORD || name.kind() == Kind.QUOTED_NAME)
+            && (next.is(".") ? third.is("*") : !seen.add(name.text()))) {
+          wholeRows.add(name.text());
+        }
+        name = next;
+        next = third;
+      }
+    }
+    return wholeRows;
+  }
+
+  /// Notes that an expression has just ended.
+  Expr ended(Expr expr, int start) {
+    if (spans != null) {
+      spans.places.putIfAbsent(expr, new Spans.Span(start, previous.end()));
+    }
+    return expr;
+  }
+
+  /// Returns whether the current token is a string of the form `N'...'`.
+  boolean atNationalString() {
+    return current.kind() == Kind.STRING
+        && Character.toLowerCase(sql.charAt(current.start())) == 'n';
   }
 
   private Token lex() {

@@ -7,6 +7,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.Zone;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -33,6 +34,11 @@ public interface FileFormat {
   interface Layout {
     /// Returns the columns.
     List<TableFunction.Field> columns();
+
+    /// Returns the layout that reads times without an offset in a zone.
+    default Layout in(Zone zone) {
+      return this;
+    }
 
     /// Estimates the number of rows in all files.
     double estimatedRows();

@@ -209,7 +209,7 @@ public record FileRows(
             name = file.name();
             reader =
                 part < 0
-                    ? layout.open(file, stored, hints)
+                    ? layout.in(statement.zone()).open(file, stored, hints)
                     : layout.openPart(file, part, stored, hints);
             defers = late.length > 0 && isByVectors() && reader.defer(late);
           }

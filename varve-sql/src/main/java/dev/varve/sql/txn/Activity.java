@@ -9,6 +9,7 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.syntax.StatementShape;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.net.InetSocketAddress;
@@ -139,9 +140,10 @@ public final class Activity {
         + ")";
   }
 
-  /// Returns the label with the running or last statement.
+  /// Returns the label with the running or last statement. That has no constants, because lines
+  /// with it are logged by default.
   public String describe() {
-    return label() + (isActive() ? "" : ", " + state()) + ": " + query();
+    return label() + (isActive() ? "" : ", " + state()) + ": " + StatementShape.of(query).text();
   }
 
   /// Returns the session's temporary files.

@@ -126,8 +126,16 @@ public final class Arithmetic {
       throw Casts.outOfRange(SqlType.DOUBLE);
     }
     return result == 0 && (op == '*' || op == '/')
-        ? Strict.unlessUnderflow(result, a == 0 || b == 0 || Double.isInfinite(b))
+        ? unlessUnderflow(result, a == 0 || b == 0 || Double.isInfinite(b))
         : result;
+  }
+
+  /// Returns a float, unless it is zero although its exact value is not.
+  public static double unlessUnderflow(double result, boolean exactlyZero) {
+    if (result == 0 && !exactlyZero) {
+      throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: underflow");
+    }
+    return result;
   }
 
   /// Returns the error for a sum of floats, decimals or intervals that exceeds its type.

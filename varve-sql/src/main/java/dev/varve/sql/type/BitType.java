@@ -55,6 +55,19 @@ public final class BitType extends DataType {
     }
   }
 
+  private static byte[] bytes(String digits) {
+    if (digits.length() % Byte.SIZE != 0) {
+      throw new SqlException(
+          SqlState.STRING_DATA_LENGTH_MISMATCH,
+          "a string of " + digits.length() + " bits has no whole number of bytes");
+    }
+    byte[] bytes = new byte[digits.length() / Byte.SIZE];
+    for (int i = 0; i < bytes.length; i++) {
+      bytes[i] = (byte) Integer.parseInt(digits, i * Byte.SIZE, (i + 1) * Byte.SIZE, 2);
+    }
+    return bytes;
+  }
+
   private static String digits(Object value) {
     return ((Bits) value).digits();
   }
@@ -82,6 +95,10 @@ public final class BitType extends DataType {
       StringBuilder digits = new StringBuilder();
       for (int bit = Math.max(1, length) - 1; bit >= 0; bit--) {
         digits.append(number >> Math.min(bit, 63) & 1);
+      }
+      if (!explicit
+          && (number < 0 || (digits.length() < Long.SIZE && number >> digits.length() != 0))) {
+        throw Casts.outOfRange(type);
       }
       return new Bits(digits.toString(), false);
     }
@@ -201,6 +218,9 @@ public final class BitType extends DataType {
 
   @Override
   public @Nullable Conversion to(SqlType target) {
+    if (target.kind() == SqlType.Kind.BYTES) {
+      return Conversion.explicit((value, _) -> bytes(digits(value)));
+    }
     boolean narrow = target.kind() == SqlType.Kind.INTEGER;
     if (!narrow && target.kind() != SqlType.Kind.BIGINT) {
       return null;

@@ -90,6 +90,9 @@ public final class Casts {
           throw new SqlException(
               SqlState.CANNOT_COERCE, "cannot cast type " + source + " to " + to);
         }
+        if (!explicit) {
+          requireUnchanged(value, source, to);
+        }
         result =
             conversion
                 .body()
@@ -102,6 +105,25 @@ public final class Casts {
       context.checkDomain(to.domain(), result);
     }
     return result;
+  }
+
+  /// Rejects an assignment that only Varve accepts, if it would change the value.
+  private static void requireUnchanged(Object value, SqlType from, SqlType to) {
+    boolean changes =
+        to.kind() == Kind.BOOLEAN
+            ? value instanceof Long number && number != 0 && number != 1
+            : to.isInteger()
+                && from.isJson()
+                && !Values.toText(value).matches("\\s*-?\\d+(\\.0*)?\\s*|[^-\\d].*");
+    if (changes) {
+      throw new SqlException(
+              SqlState.INVALID_TEXT_REPRESENTATION,
+              "invalid input syntax for type "
+                  + to
+                  + ": "
+                  + Values.quoteInput(Values.toText(value)))
+          .withHint("An explicit cast converts it.");
+    }
   }
 
   /// Returns whether text goes into a text column unchanged, as it does in most inserts.

@@ -68,6 +68,16 @@ public final class CollatedType extends DataType {
     return !collation.deterministic() && order.ignoresCase();
   }
 
+  /// Returns whether texts that differ in their accents, signs or leading zeros can be equal.
+  public boolean ignoresMoreThanCase() {
+    return !collation.deterministic() && order.ignoresMoreThanCase();
+  }
+
+  /// Returns the length of the part of a text's key that holds its letters.
+  int weightCount(String text) {
+    return order.primaryLength(text);
+  }
+
   /// Returns a type without its collation, and any other type as it is.
   public static SqlType plain(SqlType type) {
     return type.domain() == null && Collation.of(type) != null

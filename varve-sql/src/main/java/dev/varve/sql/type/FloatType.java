@@ -116,7 +116,7 @@ final class FloatType extends DataType {
     }
     return result != 0
         ? result
-        : Strict.unlessUnderflow(
+        : Arithmetic.unlessUnderflow(
             result,
             value instanceof BigDecimal decimal ? decimal.signum() == 0 : value.doubleValue() == 0);
   }

@@ -132,8 +132,7 @@ public final class NumberText {
     }
     double value =
         type.kind() == SqlType.Kind.REAL ? Float.parseFloat(bare) : Double.parseDouble(bare);
-    if (Double.isInfinite(value)
-        || (value == 0 && Strict.isOn() && bare.matches("[+-]?[0.]*+[1-9].*"))) {
+    if (Double.isInfinite(value) || (value == 0 && bare.matches("[+-]?[0.]*+[1-9].*"))) {
       throw outOfRange(text, type);
     }
     return value;

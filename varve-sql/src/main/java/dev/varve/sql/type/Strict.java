@@ -38,14 +38,6 @@ public final class Strict {
     }
   }
 
-  /// Throws in a strict statement if a float is zero although its exact value is not.
-  public static double unlessUnderflow(double result, boolean exactlyZero) {
-    if (result == 0 && !exactlyZero) {
-      reject(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: underflow");
-    }
-    return result;
-  }
-
   /// Throws in a strict statement if a text contains U+0000.
   public static String withoutZero(String text) {
     if (text.indexOf(0) >= 0 && isOn()) {

@@ -139,6 +139,20 @@ final class TextOrder {
     return levels < 3 && !caseLevel;
   }
 
+  /// Returns the length of the first level of a text's key.
+  int primaryLength(String text) {
+    byte[] key = key(text);
+    int length = 0;
+    while (key[length] != 0) {
+      length++;
+    }
+    return length;
+  }
+
+  boolean ignoresMoreThanCase() {
+    return levels < 2 || skipsPunctuation || numeric;
+  }
+
   private static int primary(int c) {
     if (c >= '0' && c <= '9') {
       return FIRST_DIGIT + c - '0';

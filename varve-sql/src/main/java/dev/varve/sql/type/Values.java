@@ -43,12 +43,14 @@ public final class Values {
       case BigInteger i -> Decimals.bounded(new BigDecimal(i));
       case byte[] bytes -> bytes.clone();
       case float[] vector -> Casts.vector(vector.length, i -> vector[i]);
-      case double[] vector -> Casts.vector(vector.length, i -> vector[i]);
+
       case LocalDate date -> DateTimes.isFinite(date) ? DateTimes.date(date.toEpochDay()) : date;
-      case LocalDateTime _, Instant _ -> DateTimes.of(DateTimes.micros(object), typeOf(object));
-      case LocalTime time -> DateTimes.time(DateTimes.microsOfDay(time));
+      case LocalDateTime _, Instant _ ->
+          DateTimes.of(DateTimes.roundedMicros(object), typeOf(object));
+      case LocalTime time -> DateTimes.time(DateTimes.roundedMicrosOfDay(time));
       case OffsetTime time ->
-          new TimeTz(DateTimes.microsOfDay(time.toLocalTime()), time.getOffset().getTotalSeconds());
+          new TimeTz(
+              DateTimes.roundedMicrosOfDay(time.toLocalTime()), time.getOffset().getTotalSeconds());
       case OffsetDateTime time ->
           time.equals(OffsetDateTime.MAX)
               ? Instant.MAX
@@ -59,7 +61,7 @@ public final class Values {
       case Character _, CharSequence _ -> object.toString();
       case Map<?, ?> map -> Hstore.of(map);
       case Enum<?> constant -> constant.name();
-      case Object[] _, long[] _, int[] _, short[] _, boolean[] _ ->
+      case Object[] _, double[] _, long[] _, int[] _, short[] _, boolean[] _ ->
           JavaArrays.toValue(object, null);
       default -> throw unsupported(object);
     };

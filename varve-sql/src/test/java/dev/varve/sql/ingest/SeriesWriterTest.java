@@ -8,6 +8,7 @@ import dev.varve.sql.ingest.SeriesWriter.Outcome;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 class SeriesWriterTest {
   @AutoClose private final Database database = Database.inMemory();
-  private final Session session = database.session();
+  private final Session session = ToolSession.open(database);
   private final SeriesWriter writer = new SeriesWriter(session, 1 << 20, Cancellation::never);
 
   private static Reading reading(String table, long second, Object... namesAndValues) {
@@ -147,7 +148,7 @@ class SeriesWriterTest {
     for (int seed = 0; seed < 3; seed++) {
       Random random = new Random(seed);
       int first = 40 * seed;
-      SeriesWriter own = new SeriesWriter(database.session(), 0, Cancellation::never);
+      SeriesWriter own = new SeriesWriter(ToolSession.open(database), 0, Cancellation::never);
       Runnable work =
           () -> {
             for (int i = 0; i < 40; i++) {

@@ -23,6 +23,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
 import org.postgresql.util.PGInterval;
 import org.postgresql.util.PGobject;
 
@@ -102,10 +103,12 @@ class DriverFeaturesTest {
   }
 
   @Test
-  void both_products_share_a_store(@TempDir Path directory) throws SQLException {
+  void both_drivers_share_a_store(@TempDir Path directory) throws SQLException {
     try (Connection plain = DriverManager.getConnection("jdbc:varve:" + directory);
         Connection other = DriverManager.getConnection("jdbc:varve:postgresql:" + directory)) {
-      assertEquals(plain.unwrap(Store.class), other.unwrap(Store.class));
+      plain.createStatement().execute("CREATE TABLE t (id int AUTO_INCREMENT)");
+      assertEquals(1, other.createStatement().executeUpdate("INSERT INTO t VALUES (NULL)"));
+      assertTrue(other.isWrapperFor(PGConnection.class));
       assertEquals("Varve", plain.getMetaData().getDatabaseProductName());
       assertEquals("PostgreSQL", other.getMetaData().getDatabaseProductName());
     }

@@ -35,9 +35,6 @@ class JdbcScriptsTest {
   /// A memory database is dropped with its last connection, so each section finds it empty.
   private static final Script.Databases VARVE = () -> new CallInterpreter("jdbc:varve:mem:scripts");
 
-  private static final Script.Databases AS_POSTGRESQL =
-      () -> new CallInterpreter("jdbc:varve:postgresql:mem:scripts");
-
   @BeforeAll
   static void recordIfAsked(@TempDir Path directory) throws IOException, SQLException {
     TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
@@ -82,7 +79,11 @@ class JdbcScriptsTest {
   @ParameterizedTest
   @MethodSource("chosenNames")
   void results_match_the_script(String name) throws IOException, SQLException {
-    read(name).check(name.startsWith("postgresql-") ? AS_POSTGRESQL : VARVE);
+    read(name)
+        .check(
+            name.startsWith("pgjdbc-")
+                ? () -> new CallInterpreter("jdbc:varve:postgresql:mem:scripts")
+                : VARVE);
   }
 
   @ParameterizedTest

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /// Large objects, warnings, error fields and settings through the embedded driver.
 class SessionStateTest {
   @AutoClose private final Database database = Database.inMemory();
-  private final Connection db = new JdbcConnection(database, "", Product.VARVE, () -> {});
+  private final Connection db = new JdbcConnection(database, "", "", "varve", () -> {});
   private Statement statement;
 
   @BeforeEach

@@ -9,6 +9,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
@@ -27,7 +28,7 @@ final class ResumableRowsTest {
   private static final long FAILS = Long.MIN_VALUE;
 
   @AutoClose private final Database database = Database.inMemory();
-  private final Session session = database.session();
+  private final Session session = ToolSession.open(database);
 
   /// Rows of one number. The table rejects negative ones, and [#FAILS] is an I/O error.
   private static final class Numbers implements ResumableRows.Source {

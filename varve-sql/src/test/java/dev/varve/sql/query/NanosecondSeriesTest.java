@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.Cancellation;
 import java.time.Instant;
 import java.util.List;
@@ -85,7 +86,7 @@ class NanosecondSeriesTest {
   @Test
   void recorded_times_keep_their_nanoseconds() {
     try (TestDatabase db = new TestDatabase();
-        Session session = db.database.session()) {
+        Session session = ToolSession.open(db.database)) {
       db.run("CREATE TABLE t (ts bigint) TIMESERIES(ts)");
       List<Reading> rows =
           Stream.of(5L, 1L << 35)

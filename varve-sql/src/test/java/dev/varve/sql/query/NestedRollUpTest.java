@@ -22,10 +22,10 @@ class NestedRollUpTest {
       List.of(
           "SELECT time_bucket('1h', ts) b, d, count(*) n, avg(v) a, percentile_agg(v) p FROM %s0"
               + " GROUP BY 1, 2",
-          "SELECT time_bucket('6h', b) b, sum(n) n, max(a) a, count(*) parts, rollup(p) p FROM %s1"
+          "SELECT time_bucket('6h', b) b, sum(n) n, max(a) a,  rollup(p) p FROM %s1"
               + " WHERE d > 0 GROUP BY 1",
           "SELECT time_bucket('1 day', b) b, sum(n) n, approx_percentile(0.9, rollup(p)) p, min(a)"
-              + " a, sum(parts) parts FROM %s2 GROUP BY 1");
+              + " a FROM %s2 GROUP BY 1");
 
   private static void create(TestDatabase db, String type) {
     db.run(
@@ -151,6 +151,37 @@ class NestedRollUpTest {
         assertEquals("" + i, db.text("SELECT sum(n) FROM coarse"));
       }
       assertTrue(Integer.parseInt(db.text("SELECT sum(n) FROM fine")) < 30);
+    }
+  }
+
+  @Test
+  void counts_and_averages_of_buckets_need_a_finer_one_that_keeps_them() {
+    try (TestDatabase db = new TestDatabase()) {
+      db.run(
+          """
+          CREATE TABLE raw (ts timestamp, v float) TIMESERIES(ts) TTL 1d;
+          CREATE MATERIALIZED VIEW fine WITH (continuous) AS
+          SELECT time_bucket('1h', ts) b, avg(v) a, sum(v) total, count(*) n FROM raw GROUP BY 1
+          """);
+      String coarse =
+          "CREATE MATERIALIZED VIEW coarse WITH (continuous) AS SELECT time_bucket('1d', b), %s"
+              + " FROM fine GROUP BY 1";
+      for (String value :
+          List.of("avg(a)", "count(*)", "sum(a)", "stddev(n)", "percentile_agg(a)")) {
+        db.run(coarse.formatted(value));
+        assertEquals(
+            "0A000", db.failure("ALTER MATERIALIZED VIEW fine SET (ttl = '1 day')"), value);
+        db.run(
+            "DROP MATERIALIZED VIEW coarse; ALTER MATERIALIZED VIEW fine SET (max_size = '1MiB')");
+        assertEquals("0A000", db.failure(coarse.formatted(value)), value);
+        db.run("ALTER MATERIALIZED VIEW fine SET (max_size = none)");
+      }
+      db.run("ALTER MATERIALIZED VIEW fine SET (ttl = '1 day')");
+      db.run(coarse.formatted("sum(total) / sum(n) mean"));
+      db.run("INSERT INTO raw VALUES ('2020-01-01 00:00', 1), ('2020-01-01 00:10', 2)");
+      db.run("ALTER MATERIALIZED VIEW fine SET (ttl = '2 days')");
+      db.run("INSERT INTO raw VALUES ('2020-01-01 00:20', 9)");
+      assertEquals("4", db.text("SELECT mean::int FROM coarse"));
     }
   }
 

@@ -131,7 +131,7 @@ class StatementMemoryTest {
     db.run(
         """
         CREATE TABLE t (i int PRIMARY KEY, n numeric(5, 1), f double, s varchar(3), d date, ts timestamp);
-        INSERT INTO t VALUES (1, 1, 1, 'a', '2020-01-01', '2020-01-01'), (2, 2.5, 2.5, 'abc', '2020-01-02', 5),
+        INSERT INTO t VALUES (1, 1, 1, 'a', '2020-01-01', '2020-01-01'), (2, 2.5, 2.5, 'abc', '2020-01-02', 1700000000000005),
           (3, NULL, NULL, NULL, NULL, NULL)\
         """);
     for (String test :
@@ -142,7 +142,7 @@ class StatementMemoryTest {
             "f:2.5, 7",
             "s:'abc', 'abcd'",
             "d:'2020-01-02', NULL",
-            "ts:5, DATE '2020-01-01'")) {
+            "ts:1700000000000005, DATE '2020-01-01'")) {
       String[] parts = test.split(":", 2);
       String many = list(5001, ",", _ -> parts[1]);
       for (String query :

@@ -42,6 +42,7 @@ final class TestDatabase implements AutoCloseable {
   TestDatabase(Database database) {
     this.database = database;
     session = database.session();
+    session.abortOnError(false);
   }
 
   /// Opens a database in memory with the given thresholds, and without the given shortcuts.

@@ -42,8 +42,8 @@ class BulkInsertTest {
 
   @Test
   void keys_are_locked_until_their_writes_are_undone() {
-    Session loader = database.session();
-    Session other = database.session();
+    Session loader = ToolSession.open(database);
+    Session other = ToolSession.open(database);
     List.of(TABLE, "BEGIN", insert(1, 1000, 1), "SAVEPOINT s", insert(2000, 1001, -1))
         .forEach(sql -> run(loader, sql));
     run(other, "SET lock_timeout = 1");
@@ -65,10 +65,10 @@ class BulkInsertTest {
 
   @Test
   void a_key_deleted_after_the_snapshot_can_be_taken() {
-    Session loader = database.session();
+    Session loader = ToolSession.open(database);
     List.of(TABLE, insert(900, 900, 1), "BEGIN ISOLATION LEVEL REPEATABLE READ", "TABLE t")
         .forEach(sql -> run(loader, sql));
-    run(database.session(), "DELETE FROM t");
+    run(ToolSession.open(database), "DELETE FROM t");
     run(loader, insert(1, 1000, 1));
     run(loader, "COMMIT");
     assertEquals("1000", outcome(loader, "SELECT count(*) FROM t"));
@@ -77,20 +77,20 @@ class BulkInsertTest {
 
   @Test
   void a_key_that_a_row_gave_up_after_the_snapshot_is_a_conflict() {
-    Session loader = database.session();
+    Session loader = ToolSession.open(database);
     List.of(
             TABLE,
             "INSERT INTO t VALUES (-1, md5('900'))",
             "BEGIN ISOLATION LEVEL REPEATABLE READ",
             "TABLE t")
         .forEach(sql -> run(loader, sql));
-    run(database.session(), "UPDATE t SET name = 'other'");
+    run(ToolSession.open(database), "UPDATE t SET name = 'other'");
     fails("40001", loader, insert(1, 1000, 1));
   }
 
   @Test
   void a_new_primary_key_keeps_the_rows_and_their_indexes() {
-    Session session = database.session();
+    Session session = ToolSession.open(database);
     List.of(
             "CREATE TABLE t (id int, name text UNIQUE, n int)",
             insert(1000, 1, -1),
@@ -109,7 +109,7 @@ class BulkInsertTest {
 
   @Test
   void an_open_result_reads_them_after_the_commit() {
-    Session session = database.session();
+    Session session = ToolSession.open(database);
     List.of(TABLE, "BEGIN", insert(1, 1000, 1)).forEach(sql -> run(session, sql));
     try (SqlResult rows =
         session.execute("SELECT 0 UNION ALL SELECT count(*) FROM t WHERE n >= 0")) {
@@ -128,7 +128,7 @@ class BulkInsertTest {
     StoreOptions options = StoreOptions.defaults().withMemory(ByteSize.ofBytes(mebibytes << 20));
     try (Store store = Varve.open(directory, options);
         Database small = Database.on(store)) {
-      Session session = small.session();
+      Session session = ToolSession.open(small);
       List.of(TABLE, "CREATE INDEX ON t (n)", "BEGIN").forEach(sql -> run(session, sql));
       TreeSet<Integer> ids = new TreeSet<>();
       List<TreeSet<Integer>> saved = new ArrayList<>();

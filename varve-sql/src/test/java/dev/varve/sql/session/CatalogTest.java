@@ -81,11 +81,11 @@ class CatalogTest {
         assertEquals("2", run(as(database, "ann"), "SELECT * FROM w"));
         check(database, "BEGIN\nDROP VIEW w\nROLLBACK");
       }
-      assertEquals("cghrtvx", keyKinds(store));
+      assertEquals("cghlrtvx", keyKinds(store));
       try (Database database = Database.on(store)) {
         run(as(database, "ann"), "CREATE TABLE own (n INT)");
       }
-      assertEquals("cehrx", keyKinds(store));
+      assertEquals("cehlrx", keyKinds(store));
       try (Database database = Database.on(store)) {
         check(
             database,
@@ -327,7 +327,7 @@ class CatalogTest {
   @Test
   @Tag("slow")
   void a_schema_change_allocates_no_more_in_a_large_catalog() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = PrivilegesTest.withRoles("ann")) {
       run(database.session(), "GRANT CREATE ON SCHEMA public TO ann");
       Session session = as(database, "ann");
       allocated(session, 0, 50);

@@ -192,7 +192,7 @@ class CrashTest {
     try (recoveries;
         Database database =
             open(new FaultFileSystem(disk, operation -> cut(disk, operation, cuts, oneIn)));
-        Session session = database.session()) {
+        Session session = ToolSession.open(database)) {
       states.add(dump(session));
       for (int step = 0; step < steps; step++) {
         if (prepares) {

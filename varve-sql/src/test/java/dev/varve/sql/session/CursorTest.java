@@ -47,7 +47,7 @@ class CursorTest {
   @Test
   void cursors_are_charged_until_they_close(@TempDir Path directory) {
     try (Database database = small(directory)) {
-      Session session = database.session();
+      Session session = ToolSession.open(database);
       List<Integer> counts = new ArrayList<>();
       for (String end : List.of("ROLLBACK", "COMMIT", "CLOSE ALL")) {
         session.begin();

@@ -62,7 +62,10 @@ class DatabasesTest {
           CREATE VIEW v AS SELECT * FROM t
           SELECT lo_create(1)
           TABLE varve.public.t => !0A000
-          USE anything
+          USE anything => !3D000
+          USE template1
+          DROP TABLE t => !25006
+          USE postgres
           SELECT current_database(), current_setting('app.name', true) IS NULL, n FROM t => varve,true,1
           SELECT count(*) FROM pg_extension WHERE extname = 'citext' => 0
           DROP ROLE ann => !2BP01

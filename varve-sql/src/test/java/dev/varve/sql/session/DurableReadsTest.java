@@ -50,6 +50,7 @@ class DurableReadsTest {
               "CREATE TABLE other (n INT)",
               "INSERT INTO t VALUES (1, 1, point(1, 1)), (2, 2, point(2, 2)), (3, 3, NULL)",
               "INSERT INTO child VALUES (3)",
+              "CREATE ROLE ann",
               "GRANT ALL ON ALL TABLES IN SCHEMA public TO ann")) {
         run(admin, sql);
       }

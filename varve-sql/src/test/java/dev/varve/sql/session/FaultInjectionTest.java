@@ -76,7 +76,7 @@ class FaultInjectionTest {
   @Test
   void a_cancelled_statement_does_not_stop_the_commit() {
     try (Database database = Database.inMemory();
-        Session session = database.session()) {
+        Session session = ToolSession.open(database)) {
       Scripts.run(
           session, "CREATE TABLE t (id INT PRIMARY KEY, next INT REFERENCES t INITIALLY DEFERRED)");
       session.begin();

@@ -98,6 +98,7 @@ final class FaultRun implements AutoCloseable {
   /// Opens a session that is ready for the statement. In a transaction, the plan is also cached.
   private Session start() {
     Session session = watched.database.session();
+    session.abortOnError(false);
     runAll(session, List.of("SET lock_timeout = '10s'"));
     runAll(session, scenario.lines("session"));
     if (mode == Mode.TRANSACTION) {

@@ -113,6 +113,7 @@ class LockStressTest {
             "CREATE TABLE mine (n int)",
             "CREATE TABLE shown (n int)",
             "CREATE VIEW v AS SELECT * FROM shown",
+            "CREATE ROLE ann",
             "GRANT SELECT, UPDATE ON mine TO ann",
             "GRANT SELECT ON shown, v TO ann")) {
       run(main, sql);

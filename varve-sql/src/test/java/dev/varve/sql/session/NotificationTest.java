@@ -46,7 +46,7 @@ class NotificationTest {
   void only_committed_messages_arrive_in_order_and_once() {
     try (Database database = Database.inMemory()) {
       Session listener = database.session();
-      Session sender = database.session();
+      Session sender = ToolSession.open(database);
       run(listener, "LISTEN c");
       for (String sql :
           List.of(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.type.SqlException;
 import java.nio.file.Path;
@@ -26,8 +27,41 @@ class PrivilegesTest {
     }
   }
 
+  /// The administrator of a server that has these accounts.
+  private record AdministratorOf(List<String> names) implements Caller, Accounts {
+    @Override
+    public String user() {
+      return "default";
+    }
+
+    @Override
+    public boolean isAdministrator() {
+      return true;
+    }
+
+    @Override
+    public Accounts accounts() {
+      return this;
+    }
+
+    @Override
+    public Access access(String name) {
+      return name.equals(user())
+          ? Access.ADMINISTRATOR
+          : names.contains(name) ? Access.USER : Access.ABSENT;
+    }
+  }
+
+  static Database withRoles(String... names) {
+    Database database = Database.inMemory();
+    for (String name : names) {
+      Scripts.check(database, "CREATE ROLE " + name);
+    }
+    return database;
+  }
+
   static Session as(Database database, String user) {
-    Session session = database.session();
+    Session session = ToolSession.open(database);
     session.caller(new Member(user));
     return session;
   }
@@ -40,7 +74,7 @@ class PrivilegesTest {
 
   @Test
   void a_user_without_grants_can_reach_a_table_in_no_way() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       for (String sql :
           List.of(
@@ -94,7 +128,7 @@ class PrivilegesTest {
 
   @Test
   void cursors_prepared_statements_locks_and_settings_need_privileges() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Scripts.check(
           database,
           """
@@ -127,7 +161,7 @@ class PrivilegesTest {
 
   @Test
   void an_administrators_refresh_lends_no_privileges_to_the_views_owner() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Scripts.check(database, "CREATE SEQUENCE s\nGRANT CREATE ON SCHEMA public TO ann");
       Session ann = as(database, "ann");
       run(ann, "CREATE MATERIALIZED VIEW m AS SELECT setval('s', 99), current_user WITH NO DATA");
@@ -145,7 +179,7 @@ class PrivilegesTest {
 
   @Test
   void naming_a_sequence_needs_usage_on_its_schema_but_a_default_or_a_view_does_not() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       Session ann = as(database, "ann");
       for (String sql :
@@ -176,7 +210,7 @@ class PrivilegesTest {
 
   @Test
   void statements_that_administer_a_postgresql_server_are_unsupported_for_everyone() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       for (String sql : List.of("CHECKPOINT", "CLUSTER", "CLUSTER t USING i")) {
         assertTrue(outcome(database.session(), sql).startsWith("!0A000"), sql);
       }
@@ -185,7 +219,7 @@ class PrivilegesTest {
 
   @Test
   void changes_in_with_and_merge_need_the_privileges_of_their_actions() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       Session ann = as(database, "ann");
       run(admin, "CREATE TABLE t (id INT PRIMARY KEY, n INT)");
@@ -214,7 +248,7 @@ class PrivilegesTest {
 
   @Test
   void a_change_through_a_view_needs_the_callers_and_the_owners_privilege() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       Session ann = as(database, "ann");
       Session bob = as(database, "bob");
@@ -248,7 +282,7 @@ class PrivilegesTest {
 
   @Test
   void each_privilege_allows_only_its_statements_and_a_revoke_reaches_cached_plans() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       Session ann = as(database, "ann");
       run(admin, "CREATE TABLE t (id INT PRIMARY KEY, n INT)");
@@ -272,7 +306,7 @@ class PrivilegesTest {
 
   @Test
   void a_view_reads_with_the_privileges_of_its_owner() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Session admin = database.session();
       Session ann = as(database, "ann");
       Session bob = as(database, "bob");
@@ -308,7 +342,7 @@ class PrivilegesTest {
   @ParameterizedTest
   @ValueSource(strings = {"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"})
   void grant_and_revoke_reach_an_open_transaction(String level) {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Scripts.check(
           database,
           """
@@ -344,15 +378,12 @@ class PrivilegesTest {
   @ParameterizedTest
   @ValueSource(strings = {"REPEATABLE READ", "SERIALIZABLE"})
   void an_open_transaction_follows_the_owner_of_a_view(String level) {
-    try (Database database = Database.inMemory()) {
-      Scripts.check(
-          database,
-          """
-          CREATE TABLE t AS SELECT 1 id
-          GRANT SELECT ON t TO ann
-          GRANT CREATE ON SCHEMA public TO ann
-          """);
+    try (Database database = withRoles("bob")) {
       Session admin = database.session();
+      admin.caller(new AdministratorOf(List.of("ann")));
+      run(admin, "CREATE TABLE t AS SELECT 1 id");
+      run(admin, "GRANT SELECT ON t TO ann");
+      run(admin, "GRANT CREATE ON SCHEMA public TO ann");
       run(as(database, "ann"), "CREATE VIEW v AS SELECT * FROM t");
       run(admin, "GRANT SELECT ON v TO bob");
       Session ann = begun(database, "ann", level, "SELECT * FROM v");
@@ -376,7 +407,7 @@ class PrivilegesTest {
             + " CREATE VIEW v AS SELECT * FROM base; GRANT SELECT ON v TO ann"
       })
   void an_old_snapshot_does_not_keep_a_replaced_view(String change) {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       Scripts.check(
           database,
           """
@@ -393,7 +424,7 @@ class PrivilegesTest {
 
   @Test
   void a_denied_schema_change_does_not_hold_the_catalog_lock() {
-    try (Database database = Database.inMemory()) {
+    try (Database database = withRoles("ann", "bob")) {
       denied(begun(database, "ann", "READ COMMITTED"), "CREATE TABLE own (id INT)");
       Scripts.check(database, "b: CREATE TABLE t (id INT)");
     }
@@ -405,6 +436,7 @@ class PrivilegesTest {
       Scripts.check(
           database,
           """
+          CREATE ROLE ann
           CREATE TABLE kept (n INT)
           CREATE TABLE dropped (n INT)
           GRANT SELECT ON ALL TABLES IN SCHEMA public TO ann

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 /// Runs scripts with one statement per line.
 ///
 /// `SQL => a,b;c,d` expects rows, and `SQL => !23505 words` an error. The prefix `b: ` selects a
-/// second session, in which a statement that would block fails with 55P03.
+/// second session, in which a statement that would block fails with 55P03. Transactions continue
+/// after an error, as in the direct driver.
 public final class Scripts {
   private Scripts() {}
 
@@ -27,6 +28,8 @@ public final class Scripts {
     List<String> failures = new ArrayList<>();
     try (Session a = database.session();
         Session b = database.session()) {
+      a.abortOnError(false);
+      b.abortOnError(false);
       run(b, "SET lock_timeout = 1");
       for (String line : script.lines().filter(each -> !each.isBlank()).toList()) {
         String[] parts = line.replaceFirst("^b: ", "").split(" =>", 2);

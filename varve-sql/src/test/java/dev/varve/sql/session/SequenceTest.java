@@ -196,6 +196,7 @@ class SequenceTest {
       Session ann = PrivilegesTest.as(database, "ann");
       run(admin, "CREATE SEQUENCE s");
       run(admin, "CREATE TABLE t (id serial, n bigint DEFAULT nextval('s'))");
+      run(admin, "CREATE ROLE ann");
       run(admin, "GRANT INSERT ON t TO ann");
       run(admin, "SELECT nextval('s')");
       for (String sql :

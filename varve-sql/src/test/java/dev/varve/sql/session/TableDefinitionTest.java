@@ -97,6 +97,7 @@ class TableDefinitionTest {
           CREATE TABLE t (id int UNIQUE NOT NULL CHECK (id > 0), secret int REFERENCES p)
           INSERT INTO p VALUES (777)
           INSERT INTO t VALUES (1, 777), (777, 777)
+          CREATE ROLE ann
           GRANT UPDATE, INSERT, DELETE ON t, p TO ann
           """);
       Session ann = PrivilegesTest.as(database, "ann");

@@ -105,7 +105,7 @@ class ViewBarrierTest {
   private final Session clerk = as(database, "clerk");
 
   private static Database staff(boolean hiddenRows) {
-    Database database = Database.inMemory();
+    Database database = PrivilegesTest.withRoles("clerk");
     Scripts.check(
         database,
         """

@@ -128,8 +128,8 @@ class BorrowedTablesTest {
 
   private static String in(Database target, String name, String sql) {
     try (Session own = target.session()) {
-      run(own, "USE " + name);
-      return outcome(own, sql);
+      String entered = outcome(own, "USE " + name);
+      return entered.startsWith("!") ? entered : outcome(own, sql);
     }
   }
 

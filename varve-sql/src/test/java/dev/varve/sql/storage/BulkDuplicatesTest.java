@@ -10,6 +10,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
@@ -50,8 +51,8 @@ final class BulkDuplicatesTest {
   private final Tuning tuning =
       new Tuning(Map.of(Threshold.STAGED_BYTES, 60_000, Threshold.BULK_WRITES, 1), Set.of());
   private final Database database = Database.through(new Observed());
-  private final Session session = database.session();
-  private final Session other = database.session();
+  private final Session session = ToolSession.open(database);
+  private final Session other = ToolSession.open(database);
 
   @BeforeEach
   void create() {

@@ -333,7 +333,7 @@ class BulkSinkTest {
   }
 
   @Test
-  void batches_raise_a_serial_and_encode_every_kind_of_key_as_single_rows_do() {
+  void batches_leave_a_serial_alone_and_encode_every_kind_of_key_as_single_rows_do() {
     run(
         session,
         "CREATE TABLE k (id serial PRIMARY KEY, a bigint, c char(4), d date, UNIQUE (a, c))");
@@ -345,9 +345,9 @@ class BulkSinkTest {
             + " nullif(g % 5, 0) FROM generate_series(1, 1008) g");
     assertTrue(tuning.marks.wasHit(Shortcut.BATCHED_ROWS));
     assertEquals(List.of(), database.verify().problems());
-    assertEquals("1009", run(session, "INSERT INTO k DEFAULT VALUES RETURNING id"));
-    run(session, "INSERT INTO k SELECT nullif(g, 2002) FROM generate_series(2001, 2002) g");
-    assertEquals("2002", run(session, "SELECT max(id) FROM k"));
+    assertEquals("1", run(session, "SELECT nextval('k_id_seq')"));
+    String withNull = "INSERT INTO k SELECT nullif(g, 2002) FROM generate_series(2001, 2002) g";
+    assertTrue(outcome(session, withNull).startsWith("!23502"));
   }
 
   @Test

@@ -21,6 +21,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.column.SegmentHeader;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.SqlException;
@@ -146,7 +147,7 @@ class ColumnStoreTest {
   private final MemoryFileSystem disk = new MemoryFileSystem();
   private final Watched watched = new Watched(disk, 12);
   private final Database database = Database.through(watched);
-  private final Session session = database.session();
+  private final Session session = ToolSession.open(database);
   private int nextId = 1;
 
   @AfterEach

@@ -21,6 +21,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.SyncedTable;
 import dev.varve.sql.storage.row.Keys;
@@ -139,9 +140,9 @@ class LargeTransactionTest {
   private final MemoryFileSystem disk = new MemoryFileSystem();
   private final Watched watched = new Watched(disk);
   private final Database database = Database.through(watched);
-  private final Session session = database.session();
+  private final Session session = ToolSession.open(database);
   private final Database reference = Database.inMemory();
-  private final Session expected = reference.session();
+  private final Session expected = ToolSession.open(reference);
 
   @org.junit.jupiter.api.BeforeEach
   void fill() {

@@ -61,13 +61,14 @@ class TimeZoneTest {
   }
 
   @Test
-  void new_database_follows_its_clients_until_it_has_a_zone() {
+  void a_new_database_keeps_the_zone_in_which_it_was_created() {
     opened(session -> run(session, "CREATE TABLE t (n int)"));
-    assertZones("America/New_York", "UTC", "Asia/Tokyo");
+    TimeZone.setDefault(TimeZone.getTimeZone("Australia/Perth"));
+    assertZones("America/New_York", "America/New_York", "Asia/Tokyo");
     opened(session -> run(session, "ALTER DATABASE varve SET timezone = 'europe/berlin'"));
     assertZones("Europe/Berlin", "Europe/Berlin", "Asia/Tokyo");
     opened(session -> run(session, "ALTER DATABASE varve RESET ALL"));
-    assertZones("America/New_York", "UTC", "Asia/Tokyo");
+    assertZones("America/New_York", "America/New_York", "Asia/Tokyo");
   }
 
   @Test
@@ -167,6 +168,10 @@ class TimeZoneTest {
     opened(
         session -> {
           run(session, "CREATE TABLE t (ts timestamp, day date, tz timestamptz, n int)");
+          run(
+              session,
+              "INSERT INTO t SELECT g, g, g FROM generate_series(timestamp '2020-01-01',"
+                  + " '2022-01-01', '1 day') g");
           for (String column : List.of("ts", "day", "tz")) {
             run(session, "CREATE INDEX by_" + column + " ON t (" + column + ")");
             for (String test :

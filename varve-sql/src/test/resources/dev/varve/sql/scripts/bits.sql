@@ -9,7 +9,6 @@ SELECT B'1101'::int, X'FFFFFFFF'::bit(32)::int, X'FFFFFFFF'::bit(32)::bigint, ('
 SELECT 1::bit(33)::int => error 22003
 SELECT B'1', B'1' || B'0', 3::bit(4) => @types ?column? bit, ?column? varbit, bit bit
 SELECT X'0F' => 00001111
-  differs (whole bytes is a bytea) => \x0f
 
 ## Columns check their length
 CREATE TABLE t (one bit, f bit(3) DEFAULT B'001', v bit varying(8) PRIMARY KEY) => ok

@@ -8,7 +8,8 @@ ALTER SEQUENCE app.t_id_seq OWNED BY varve.app.t.id => ok
 SELECT pg_get_serial_sequence('app.t', 'id') => app.t_id_seq
 ## the database
 DROP DATABASE IF EXISTS shop => @varve ok
-CREATE DATABASE shop WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE_PROVIDER = libc LOCALE = 'en_US.UTF-8' => @varve ok
+CREATE DATABASE shop WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE_PROVIDER = libc LOCALE = 'en_US.UTF-8' => @varve error 0A000
+CREATE DATABASE shop WITH TEMPLATE = template0 ENCODING = 'UTF8' LOCALE_PROVIDER = libc LOCALE = 'C.UTF-8' => @varve ok
 CREATE DATABASE shop TEMPLATE other => @varve error 3D000
 COMMENT ON DATABASE varve IS 'all of it' => ok
 SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = 'varve' => all of it

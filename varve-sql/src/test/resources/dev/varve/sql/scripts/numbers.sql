@@ -14,7 +14,6 @@ SELECT '1_0'::float8 => error 22P02
 SELECT '1e39'::real => error 22003
 SELECT '1e400'::float8 => error 22003
 SELECT '1e-60'::real => error 22003
-  differs (becomes zero) => 0
 SELECT '-NaN'::numeric => error 22P02
 SELECT '1e131072'::numeric => error 22003
 SELECT length(1e131071::text), scale(1e-16383), int4(2.5), int8('12'), float8(1) / 4, float4(0.1), int2(3.5::float8) => 131072|16383|3|12|0.25|0.1|4

@@ -12,7 +12,9 @@ SELECT 'a' ~ '[[:letter:]]' => error 2201B
 SELECT 'a' ~ 'a{3,2}' => error 2201B
 SELECT 'a' ~ '[z-a]' => error 2201B
 SELECT regexp_like('a', 'a', 'k') => error 22023
-SELECT 'äb' ~ '^\p{L}++$', 'abab' ~ '(?<pair>ab)\k<pair>' => @varve t|t
+SELECT 'abab' ~ '(?<pair>ab)\k<pair>' => error 2201B
+SELECT 'äb' ~ '***java:^\p{L}++$', 'abab' ~ '***java:(?<pair>ab)\k<pair>' => @varve t|t
+SELECT 'äb' ~ '^\p{L}+$', substring('category' FROM '\p{N}?(?:cat|category)'), 'a b' ~ '\p{N}?a\y' => @varve t|category|t
 
 ## The longest match, and preferences
 SELECT substring('category' FROM 'cat|category'), regexp_match('abcd', '(a|ab)(c|bcd)(d*)') => category|{ab,c,d}

@@ -244,16 +244,14 @@ DROP ROLE h2 => ok
 
 ## a dump names roles of another server
 CREATE TABLE t (n int) => ok
-ALTER TABLE t OWNER TO postgres => @varve ok
+ALTER TABLE t OWNER TO i1 => error 42704
 SET check_function_bodies = false => ok
 ALTER TABLE t OWNER TO i1 => @varve ok
 GRANT ALL ON t TO i1 => @varve ok
-CREATE ROLE i1 => ok
-SET ROLE i1 => ok
-TABLE t => error 42501
-RESET ROLE => ok
+SELECT rolcanlogin, rolsuper FROM pg_roles WHERE rolname = 'i1' => @varve f|f
+SELECT tableowner FROM pg_tables WHERE tablename = 't' => @varve i1
 SET SESSION AUTHORIZATION 'i2' => @varve ok
-TABLE t => (no rows)
+TABLE t => @varve error 42501
 
 ## work on another's objects runs as their owner
 CREATE ROLE j1 => ok

@@ -119,11 +119,10 @@ CREATE TABLE bad (a int DEFAULT 1 GENERATED ALWAYS AS IDENTITY) => error 42601
 ## Varve's extensions
 CREATE TABLE t (id serial, n int) => ok
 INSERT INTO t VALUES (10, 1), (DEFAULT, 2) RETURNING id => 10; 1
-  differs (continues after a greater value) => 10; 11
-INSERT INTO t VALUES (NULL, 3) RETURNING id => @varve 12
-SELECT last_insert_id(), lastval() => @varve 12|12
-UPDATE t SET id = 20 WHERE n = 3 => @varve ok 1
-INSERT INTO t (n) VALUES (4) RETURNING id => @varve 21
+INSERT INTO t VALUES (NULL, 3) RETURNING id => error 23502
+SELECT last_insert_id(), lastval() => @varve 1|1
+UPDATE t SET id = 20 WHERE n = 2 => ok 1
+INSERT INTO t (n) VALUES (4) RETURNING id => 2
 ALTER TABLE t AUTO_INCREMENT = 50 => @varve ok
 SELECT nextval('t_id_seq') => @varve 50
 CREATE TABLE counted (id int AUTO_INCREMENT = 8, n int) => @varve ok

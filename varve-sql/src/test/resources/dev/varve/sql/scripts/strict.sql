@@ -249,3 +249,10 @@ SELECT lastval() => error 55000
 WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL (WITH x AS (TABLE r) SELECT n + 1 FROM x WHERE n < 2)) TABLE r => 1; 2
 SET varve.strict = off => ok
 INSERT INTO t (id, e) VALUES (10, 'new'::text) => @varve ok 1
+
+## An extension's type needs its schema on the search path
+SET varve.strict = on => @varve ok
+CREATE EXTENSION vector => @varve ok
+SET search_path = pg_catalog => ok
+SELECT '[1]'::vector => @varve error 42704
+SELECT '[1]'::public.vector => @varve [1]

@@ -186,7 +186,6 @@ INSERT INTO w (a) SELECT generate_series(7, 8) => ok 2
 MERGE INTO v USING (SELECT 9 n) x ON a = n WHEN NOT MATCHED THEN INSERT (a) VALUES (n) => ok 1
 UPDATE v SET b = DEFAULT, a = DEFAULT WHERE k = 4 => ok 1
 SELECT * FROM t ORDER BY id => 1|1|inner; 2|1|outer; 3|5|given; 4|NULL|inner; 5|8|outer; 6|9|inner
-  differs (takes the table's default) => 1|1|inner; 2|1|outer; 3|5|given; 4|1|inner; 5|8|outer; 6|9|inner
 SELECT column_default FROM information_schema.columns WHERE table_name = 'v' ORDER BY ordinal_position => 'inner'::text; nextval('numbers'::regclass); NULL
 DROP SEQUENCE numbers => error 2BP01
 DROP SEQUENCE numbers CASCADE => ok

@@ -8,9 +8,9 @@ import dev.varve.sql.function.AggregateFunction;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -298,7 +298,7 @@ final class Accumulators {
         return null;
       }
       if (squares[group] == Double.POSITIVE_INFINITY) {
-        Strict.reject(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
+        throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
       }
       double variance = squares[group] / divisor;
       return function == Intrinsic.VAR_SAMP || function == Intrinsic.VAR_POP

@@ -6,7 +6,6 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Strict;
 import dev.varve.sql.type.TypeContext;
 import org.jspecify.annotations.Nullable;
 
@@ -85,11 +84,9 @@ class Calculation extends Evaluator {
   }
 
   private boolean allDoubles(ColumnVector a, ColumnVector b, ColumnVector out, int size) {
-    // The loop cannot tell an underflow from a zero.
-    if (op == '%'
-        || ((op == '*' || op == '/') && Strict.isOn())
-        || !isFloatOrInteger(a)
-        || !isFloatOrInteger(b)) {
+
+    if (op == '%' || !isFloatOrInteger(a) || !isFloatOrInteger(b)) {
+
       return false;
     }
     if (converted.length < size && (a.type.isInteger() || b.type.isInteger())) {

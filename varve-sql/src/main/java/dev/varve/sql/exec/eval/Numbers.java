@@ -92,10 +92,21 @@ final class Numbers {
     }
     // Adding to an exponent of all ones carries into the sign.
     long carries = 0;
+    long zeros = 0;
     for (int i = 0; i < size; i++) {
-      carries |= (Double.doubleToRawLongBits(out[i]) & Long.MAX_VALUE) + (1L << 52);
+      long magnitude = Double.doubleToRawLongBits(out[i]) & Long.MAX_VALUE;
+      carries |= magnitude + (1L << 52);
+      zeros |= magnitude - 1;
     }
-    return carries >= 0;
+    return carries >= 0 && (zeros >= 0 || op == '+' || op == '-' || !underflows(a, b, out, size));
+  }
+
+  private static boolean underflows(double[] a, double[] b, double[] out, int size) {
+    boolean found = false;
+    for (int i = 0; i < size; i++) {
+      found |= out[i] == 0 && a[i] != 0 && b[i] != 0;
+    }
+    return found;
   }
 
   /// Marks the rows of `out` that are null in `from`.

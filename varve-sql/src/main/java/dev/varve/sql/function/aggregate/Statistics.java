@@ -9,8 +9,8 @@ import dev.varve.sql.function.Builtins;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.Decimals;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Strict;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.function.Function;
@@ -221,7 +221,7 @@ final class Statistics {
       yy += dy * dy * scale;
       xy += dx * dy * scale;
       if (xx + yy == Double.POSITIVE_INFINITY && Double.isFinite(x + y)) {
-        Strict.reject(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
+        throw new SqlException(SqlState.NUMERIC_VALUE_OUT_OF_RANGE, "value out of range: overflow");
       }
     }
 

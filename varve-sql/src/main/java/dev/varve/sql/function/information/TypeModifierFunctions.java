@@ -137,8 +137,8 @@ final class TypeModifierFunctions {
     if (type != null && type.isArray()) {
       return "ARRAY";
     }
-    // The types of older extensions keep the names that released programs read here.
-    return a.integer(0) >= Oids.FIRST || ExtensionKind.isRecent(type)
+
+    return a.integer(0) >= Oids.FIRST || (type != null && ExtensionKind.of(type) != null)
         ? "USER-DEFINED"
         : new CatalogNames(a.context().schema()).typeName(a.integer(0), -2);
   }

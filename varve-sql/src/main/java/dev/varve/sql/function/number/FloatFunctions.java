@@ -13,7 +13,6 @@ import dev.varve.sql.type.DecimalMath;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.Strict;
 import java.util.List;
 import java.util.function.DoubleUnaryOperator;
 
@@ -35,7 +34,7 @@ final class FloatFunctions {
     finite(f, "sign", x -> x > 0 ? 1 : x < 0 ? -1 : 0);
     finite(f, "sqrt |/", FloatFunctions::sqrt);
     finite(f, "cbrt ||/", Math::cbrt);
-    finite(f, "exp", x -> Strict.unlessUnderflow(Math.exp(x), Double.isInfinite(x)));
+    finite(f, "exp", x -> Arithmetic.unlessUnderflow(Math.exp(x), Double.isInfinite(x)));
     finite(f, "ln", x -> Math.log(positive(x)));
     finite(f, "log log10", x -> Math.log10(positive(x)));
     f.add(
@@ -146,7 +145,7 @@ final class FloatFunctions {
       return 1;
     }
     return checked(
-        Strict.unlessUnderflow(
+        Arithmetic.unlessUnderflow(
             Math.pow(base, exponent),
             base == 0 || Double.isInfinite(base) || Double.isInfinite(exponent)),
         Math.abs(base / 2) + Math.abs(exponent / 2));

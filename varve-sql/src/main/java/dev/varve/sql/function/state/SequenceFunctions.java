@@ -23,7 +23,6 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Strict;
 import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -124,19 +123,18 @@ final class SequenceFunctions {
     return value;
   }
 
-  /// A sequence from before 0.3.0 needs no privilege.
   private static Object last(Arguments a) {
     int id = access(a).lastUsed();
     Entry entry = a.context().schema().catalog().find(id);
-    if (entry != null && entry.isStrict()) {
+    if (entry != null) {
       var _ = require(a, entry, Privilege.USAGE, Privilege.SELECT);
     }
     Long value = access(a).current(id);
-    if (value == null || entry == null) {
-      Strict.reject(
+    if (value == null || (entry == null && id != 0)) {
+      throw new SqlException(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE, "lastval is not yet defined in this session");
     }
-    return value != null ? value : a.context().lastInsertId();
+    return value;
   }
 
   private static Object set(Arguments a) {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The clock, time zones, formatted dates and `OVERLAPS`.
 final class TimeFunctions {
+  /// The most by which a zone has ever changed its offset at once.
+  private static final int CHANGE_SECONDS_MAX = 24 * 3600;
+
   private TimeFunctions() {}
 
   static void addTo(Builtins f) {
@@ -115,26 +118,19 @@ final class TimeFunctions {
     }
   }
 
-  /// Returns the least local time that is not before an instant, or the greatest that is not after
-  /// it. They differ only during the first pass of an hour that occurs twice.
+  /// Returns the least or the greatest local time that may stand for an instant. They differ only
+  /// near a change of the zone's offset.
   private static Object localBound(Arguments a, boolean first) {
     Zone zone = a.context().zone();
     long instant = micros(a, 0);
-    long local = zone.toLocal(instant);
-    long repeated = zone.toInstant(local) - instant;
-    if (repeated <= 0) {
-      return DateTimes.timestamp(local);
+    if (!DateTimes.isFinite(instant)) {
+      return DateTimes.timestamp(instant);
     }
-    long before = local - repeated;
-    while (local - before > 1) {
-      long middle = before + (local - before) / 2;
-      if (zone.toInstant(middle) > instant) {
-        local = middle;
-      } else {
-        before = middle;
-      }
-    }
-    return DateTimes.timestamp(first ? local : before);
+    long second = Math.floorDiv(instant, 1_000_000);
+    int before = zone.offsetAt(second - CHANGE_SECONDS_MAX);
+    int after = zone.offsetAt(second + CHANGE_SECONDS_MAX);
+    return DateTimes.timestamp(
+        instant + 1_000_000L * (first ? Math.min(before, after) : Math.max(before, after)));
   }
 
   private static Zone zone(Arguments a, int index) {

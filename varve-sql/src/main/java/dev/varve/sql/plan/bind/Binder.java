@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,7 @@ public final class Binder {
   final FunctionRegistry functions;
   final Coercion types;
   final Strictness strict;
+  @Nullable BiConsumer<Expr, Scalar> observer;
   final RowPolicies policies;
   final RowLocking locking;
   final Resolver resolver = new Resolver(this);
@@ -444,6 +446,12 @@ public final class Binder {
   public StoredQuery refine(StoredQuery query) {
     functions.requirePlugins(query.sql());
     return resolver.inside(query, () -> resolve(query.sql()));
+  }
+
+  /// Reports each expression of the text with its value, but not those of the views that it reads.
+  public Binder observedBy(BiConsumer<Expr, Scalar> receiver) {
+    observer = receiver;
+    return this;
   }
 
   /// Returns the tables and views in all `FROM` clauses, apart from unread `WITH` queries.

@@ -54,7 +54,9 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
         pair -> {
           check(op, pair.getFirst(), pair.getLast());
           return SessionTime.onColumn(
-              binder.functions, binder.types.compare(op, pair.getFirst(), pair.getLast()));
+              binder.schema(),
+              binder.functions,
+              binder.types.compare(op, pair.getFirst(), pair.getLast()));
         };
     Name symbol =
         written != null && written.text().equals(op.symbol()) ? written : new Name(op.symbol(), -1);
@@ -135,6 +137,7 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
     return values.size() == 1
         ? Scalars.FALSE
         : SessionTime.onColumn(
+            binder.schema(),
             binder.functions,
             new Scalar.Apply(values.size() == 2 ? Op.EQ : Op.IN, values, SqlType.BOOLEAN));
   }

@@ -16,6 +16,7 @@ import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.OpenLiterals;
 import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
@@ -149,16 +150,23 @@ record Composites(Binder binder, Scope scope) {
         fields.stream().<Scalar>map(field -> scope.mention(field, position)).toList();
     RowType type = typeOf(fields);
     boolean optional =
-        !fields.isEmpty() && fields.stream().allMatch(field -> field.column().isPadded());
-    return call(
-        fields.isEmpty() ? "ROW" : fields.getFirst().table(),
-        type.type(),
-        values,
-        a ->
-            optional && Arrays.stream(a.values()).allMatch(Objects::isNull)
-                ? null
-                : new RowValue(type, a.values()),
-        ACCEPTS_NULL);
+        !fields.isEmpty() && fields.stream().allMatch(field -> field.column().isInOptionalRow());
+    Scalar row =
+        call(
+            fields.isEmpty() ? "ROW" : fields.getFirst().table(),
+            type.type(),
+            values,
+            a ->
+                optional && Arrays.stream(a.values()).allMatch(Objects::isNull)
+                    ? null
+                    : new RowValue(type, a.values()),
+            ACCEPTS_NULL);
+    Var presence = fields.isEmpty() ? null : fields.getFirst().presence();
+    if (presence == null) {
+      return row;
+    }
+
+    return Scalars.when(presence, row, new Scalar.Constant(null, row.type()));
   }
 
   /// All the columns of a table make a value of its row type.
@@ -221,6 +229,10 @@ record Composites(Binder binder, Scope scope) {
         ACCEPTS_NULL);
   }
 
+  static boolean isConstructor(Scalar value) {
+    return value instanceof Scalar.Call call && call.name().equals("ARRAY");
+  }
+
   private static boolean isListOfConstants(Scalar array) {
     return array instanceof Scalar.Call call
         && call.name().equals("ARRAY")
@@ -233,7 +245,7 @@ record Composites(Binder binder, Scope scope) {
   private Scalar quantified(boolean all, Name symbol, Expr left, Expr right) {
     String operator = symbol.text();
     Scalar value = exprs().bind(left);
-    Scalar array = exprs().bind(right);
+    Scalar array = OpenLiterals.toward(exprs().bind(right), SqlType.DOUBLE.array());
     if (array.type().isArray()) {
       List<Scalar> pair =
           List.of(

@@ -19,6 +19,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.EagerDefaults;
 import dev.varve.sql.plan.compose.Projection;
 import dev.varve.sql.plan.compose.Relation;
+import dev.varve.sql.plan.typing.OpenLiterals;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;
@@ -162,7 +163,7 @@ final class DmlBinder {
         merge.clauses().stream().map(Statement.When::match).collect(Collectors.toSet());
     boolean keepsSource = matches.contains(Statement.Match.SOURCE_ONLY);
     boolean keepsTarget = matches.contains(Statement.Match.TARGET_ONLY);
-    both.forEach(field -> field.column().markNullable());
+    both.forEach(field -> field.column().markInOptionalRow());
     Var hasSource = new Var("source row", SqlType.BOOLEAN);
     Rel sourceRows = new Rel.Compute(source.plan(), List.of(hasSource), List.of(Scalars.TRUE));
     Rel rows =
@@ -265,6 +266,10 @@ final class DmlBinder {
       if (!each.path().isEmpty()) {
         Scalar part = assigned(each.value(), visible);
         row.set(ordinal, new Paths(binder, visible).assign(row.get(ordinal), each.path(), part));
+      } else if (each.value() instanceof Expr.Default && named.lacksViewDefault(ordinal)) {
+        row.set(
+            ordinal,
+            new Scalar.Constant(null, target.table().columns().get(ordinal).type().base()));
       } else {
         row.set(ordinal, value(each.value(), ordinal, visible));
       }
@@ -285,6 +290,12 @@ final class DmlBinder {
     if (expr instanceof Expr.Default) {
       return defaultOf(ordinal);
     }
+    if (expr instanceof Expr.Literal(byte[] bytes, int _)
+        && target.table().columns().get(ordinal).type().kind() == SqlType.Kind.BYTES
+        && !binder.strict.isOn()) {
+      return new Scalar.Constant(
+          bytes, SqlType.BYTES); // As a bit string it would take eight times the memory.
+    }
     Scalar value = converted(assigned(expr, visible), ordinal);
     checkAssignable(value, ordinal, expr.position());
     return value;
@@ -292,8 +303,9 @@ final class DmlBinder {
 
   /// Applies a user's cast to the type of a column, if there is one.
   private Scalar converted(Scalar value, int ordinal) {
+    SqlType type = target.table().columns().get(ordinal).type();
     return new UserOperations(binder, outer)
-        .cast(value, target.table().columns().get(ordinal).type(), CastContext.ASSIGNMENT);
+        .cast(OpenLiterals.toward(value, type), type, CastContext.ASSIGNMENT);
   }
 
   private Scalar assigned(Expr expr, Scope visible) {
@@ -465,7 +477,7 @@ final class DmlBinder {
       }
       if (path.isEmpty()) {
         checkAssignable(value, ordinal, name.position());
-        row.set(at, value);
+        row.set(at, OpenLiterals.toward(value, column.type()));
       } else {
         Scalar container =
             row.get(at).equals(DEFAULT) ? new Scalar.Constant(null, column.type()) : row.get(at);
@@ -562,11 +574,9 @@ final class DmlBinder {
         excluded.expand(
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));
     List<Index> arbiters = Arbiters.of(clause, binder, named, new Scope(null, targetFields));
-    // The key counts as read. Before 0.3.0 that of DO NOTHING did not.
+    // The key counts as read.
     boolean readsKey =
-        !clause.assignments().isEmpty()
-            || ((clause.constraint() != null || !clause.key().isEmpty())
-                && binder.schema().entry(target.table().id()).isStrict());
+        clause.constraint() != null || !clause.key().isEmpty() || !clause.assignments().isEmpty();
     named.requireSelect(
         field ->
             excluded.isRead(field)

@@ -17,6 +17,7 @@ import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.IntegerOperands;
 import dev.varve.sql.plan.typing.NanosecondTimes;
+import dev.varve.sql.plan.typing.OpenLiterals;
 import dev.varve.sql.plan.typing.Polymorphism;
 import dev.varve.sql.plan.typing.RoundedIntegers;
 import dev.varve.sql.plan.typing.SearchOperators;
@@ -29,7 +30,10 @@ import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Query;
 import dev.varve.sql.syntax.TypeName;
+import dev.varve.sql.type.BitType;
 import dev.varve.sql.type.CastContext;
+import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.FullXid;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.PseudoType;
@@ -110,6 +114,9 @@ final class ExprBinder {
     Scalar value = valueOf(expr);
     if (binder.meanings != null) {
       binder.meanings.note(expr, scope, value);
+    }
+    if (binder.observer != null && binder.view == 0) {
+      binder.observer.accept(expr, value);
     }
     return value;
   }
@@ -194,6 +201,9 @@ final class ExprBinder {
   }
 
   private Scalar literal(Expr.Literal e) {
+    if (e.value() instanceof byte[] bytes && bytes.length <= BitType.LENGTH_MAX / Byte.SIZE) {
+      return new Scalar.Constant(Casts.convert(bytes, BitType.BIT), BitType.BIT);
+    }
     Scalar value =
         new Scalar.Constant(
             e.value(),
@@ -293,6 +303,13 @@ final class ExprBinder {
     }
     operands.replaceAll(
         each -> each.type().isSame(FullXid.TYPE) ? types.cast(each, SqlType.BIGINT) : each);
+    if (operands.stream().allMatch(each -> each.type().isArray())
+        && !operands.stream().allMatch(Composites::isConstructor)) {
+      throw new SqlException(
+              SqlState.UNDEFINED_FUNCTION,
+              FunctionRegistry.describeMissing(operator, types.argumentTypes(operands)))
+          .withHint("Cast an operand to vector, whose elements are 32-bit floats.");
+    }
     // Arithmetic reads an array of numbers as a vector.
     operands.replaceAll(
         each ->
@@ -322,13 +339,18 @@ final class ExprBinder {
     for (int i = 0; i < operands.size(); i++) {
       Scalar operand =
           bytes
-              ? types.adopt(operands.get(i), SqlType.BYTES)
+              ? types.adopt(OpenLiterals.toward(operands.get(i), SqlType.BYTES), SqlType.BYTES)
               : TextOperands.unlabelled(operands.get(i));
       texts[i] =
           types.require(
               bytes || i == 0 ? TextOperands.forLike(operand) : operand,
               SqlType.TEXT,
               "an operand of LIKE");
+    }
+    for (Scalar operand : operands) {
+      if (operand.type().definition() instanceof CollatedType type && type.ignoresMoreThanCase()) {
+        return TextOperands.like(type, texts);
+      }
     }
     return Scalars.test(
         TextOperands.likeIgnoresCase(operands.getFirst())
@@ -440,6 +462,12 @@ final class ExprBinder {
     if (expanded != null) {
       return bind(expanded);
     }
+    if (builtIn
+        && name.equals("vector")
+        && !arguments.isEmpty()
+        && arguments.stream().anyMatch(ExprBinder::isWord)) {
+      return new Composites(binder, scope).array(arguments, null);
+    }
     if (builtIn && name.equals("merge_action") && arguments.isEmpty()) {
       return scope.mergeAction();
     }
@@ -494,6 +522,12 @@ final class ExprBinder {
     return users()
         .withImplicitCasts(
             bindAll(CallNotations.positional(name, arguments)), args -> call(call, builtIn, args));
+  }
+
+  /// Returns whether an element of a list is a string that no vector can hold.
+  private static boolean isWord(Expr element) {
+    return element instanceof Expr.Literal(String text, int _)
+        && !text.strip().matches("[-+]?[\\d.][-+\\d.eE]*|\\[.*");
   }
 
   private Scalar call(Expr.Call call, boolean builtIn, List<Scalar> given) {
@@ -554,20 +588,18 @@ final class ExprBinder {
           FunctionRegistry.describeMissing(name, types.argumentTypes(args))
               + Names.suggest(name, known));
     }
-    if (name.equals("timezone")
-        && binder.schema().isForStoredText()
-        && args.size() == 2
-        && args.getFirst().type().kind() == SqlType.Kind.INTERVAL
-        && args.getLast().type().kind() == SqlType.Kind.DATE
-        && !Scalars.columns(args).isEmpty()) {
-      // Released indexes and generated columns have this form, and must not depend on the session.
-      return function(
-          name,
-          new ArrayList<>(
-              List.of(args.getFirst(), Scalars.cast(args.getLast(), SqlType.TIMESTAMP))));
+    List<Scalar> given = OpenLiterals.beside(args);
+    try {
+      return Collating.derived(
+          RoundedIntegers.apply(given, operands -> resolved(name, operands)), given);
+    } catch (SqlException e) {
+      List<Scalar> others = new ArrayList<>(given);
+      others.replaceAll(OpenLiterals::otherwise);
+      if (e.state() != SqlState.UNDEFINED_FUNCTION || others.equals(given)) {
+        throw e;
+      }
+      return function(name, others);
     }
-    return Collating.derived(
-        RoundedIntegers.apply(args, operands -> resolved(name, operands)), args);
   }
 
   private Scalar resolved(String name, List<Scalar> args) {

@@ -203,12 +203,12 @@ final class FromBinder {
     Source right =
         bind(join.right(), outer, keepsRight ? preceding : Rels.concat(preceding, left.fields));
     if (keepsRight) {
-      left.fields.forEach(field -> field.column().markNullable());
+      left = NullableSide.of(left, join.wholeRows());
     }
     if (join.kind() == JoinKind.LEFT
         || join.kind() == JoinKind.ASOF_LEFT
         || join.kind() == JoinKind.FULL) {
-      right.fields.forEach(field -> field.column().markNullable());
+      right = NullableSide.of(right, join.wholeRows());
     }
     if (join.natural() || !join.using().isEmpty()) {
       return using(join, left, right);

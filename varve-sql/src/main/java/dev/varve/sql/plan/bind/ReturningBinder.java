@@ -69,7 +69,7 @@ final class ReturningBinder {
 
   private static Var nullable(String name, SqlType type) {
     Var column = new Var(name, type);
-    column.markNullable();
+    column.markInOptionalRow();
     return column;
   }
 

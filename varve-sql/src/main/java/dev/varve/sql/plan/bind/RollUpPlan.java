@@ -5,10 +5,15 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.function.AggregateFunction.Intrinsic;
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.function.TableFunction;
+import dev.varve.sql.function.aggregate.Endpoint;
+import dev.varve.sql.function.aggregate.PartialStates;
+import dev.varve.sql.function.aggregate.SketchFunctions;
 import dev.varve.sql.function.time.Buckets;
 import dev.varve.sql.plan.Immutability;
 import dev.varve.sql.plan.JoinType;
@@ -18,6 +23,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.TableCall;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.PartialAggregates;
@@ -132,6 +138,39 @@ public final class RollUpPlan {
       }
       Rels.expressions(rel).forEach(RollUpPlan::requireImmutable);
     }
+  }
+
+  /// Throws if a late row would falsify a result. Once the finer roll-up has deleted a bucket, such
+  /// a row forms a second one there, which counts and averages would take for a further bucket.
+  public void requireFitForLateRows() {
+    if (finer == null || !expires(finer.state)) {
+      return;
+    }
+    for (SetCall call : aggregate.calls()) {
+      boolean fits =
+          call.is(Intrinsic.SUM)
+              ? finer.steps.aggregate.calls().stream()
+                  .filter(inner -> call.args().contains(inner.result()))
+                  .allMatch(inner -> inner.is(Intrinsic.SUM) || inner.is(Intrinsic.COUNT))
+              : PartialStates.mergesItself(call.function().method())
+                  || call.function().method() instanceof Endpoint
+                  || call.function().method() == SketchFunctions.MERGE.method();
+      if (!fits) {
+        throw invalid(
+                "cannot compute "
+                    + call.result()
+                    + " from one that deletes buckets, because a late row would count as a further"
+                    + " bucket")
+            .withHint(
+                "Divide sums, as in sum(total) / sum(n), or leave the finer roll-up without ttl and"
+                    + " max_size.");
+      }
+    }
+  }
+
+  private static boolean expires(Table state) {
+    TimeSeries series = requireNonNull(state.series());
+    return series.ttlSeconds() > 0 || series.maxBytes() > 0;
   }
 
   private int depth() {

@@ -21,19 +21,25 @@ final class Scope {
   ///
   /// @param schema set if the alias is the table's own name; see [Resolver#qualifier]
   /// @param scan set if the alias names a stored table, which has system columns
+  /// @param presence a column that is null where an outer join has no row of the alias
   record Field(
       String table,
       String name,
       Var column,
       boolean hidden,
       @Nullable String schema,
-      Rel.@Nullable Scan scan) {
+      Rel.@Nullable Scan scan,
+      @Nullable Var presence) {
     Field(String table, String name, Var column, boolean hidden, @Nullable String schema) {
-      this(table, name, column, hidden, schema, null);
+      this(table, name, column, hidden, schema, null, null);
     }
 
     Field of(Rel.Scan table) {
-      return new Field(this.table, name, column, hidden, schema, table);
+      return new Field(this.table, name, column, hidden, schema, table, presence);
+    }
+
+    Field presentIf(Var marker) {
+      return new Field(table, name, column, hidden, schema, scan, marker);
     }
 
     Field(String table, String name, Var column, boolean hidden) {
@@ -50,7 +56,7 @@ final class Scope {
     }
 
     Field hide() {
-      return new Field(table, name, column, true, schema, scan);
+      return new Field(table, name, column, true, schema, scan, presence);
     }
 
     /// Returns whether the schema that was written before the table, if any, fits.

@@ -1,6 +1,7 @@
 package dev.varve.sql.plan.bind;
 
 import dev.varve.sql.plan.Effect;
+import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
@@ -16,8 +17,11 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Binds one `SELECT` block together with its `ORDER BY`.
@@ -28,6 +32,10 @@ final class SelectBinder {
   private final ExprBinder exprs;
   private final Rel rows;
   private final Grouping grouping;
+
+  /// The entry of the select list that each key of `GROUP BY` has come from.
+  private final Map<Scalar, Integer> keyEntries = new HashMap<>(0);
+
   private final Windows windows;
   private final GapFilling gaps;
   private final SetReturning sets = new SetReturning();
@@ -165,7 +173,7 @@ final class SelectBinder {
   private Scalar groupKey(Expr expr) {
     int index =
         expr instanceof Expr.ColumnName name && scope.find(name) != null ? -1 : list.indexOf(expr);
-    Scalar key = index < 0 ? exprs.bind(expr) : list.values().get(index);
+    Scalar key = index < 0 ? exprs.bind(expr) : keyAt(index);
     if (index < 0 && expr instanceof Expr.Literal) {
       binder.strict.reject(SqlState.SYNTAX_ERROR, "non-integer constant in GROUP BY");
     }
@@ -176,6 +184,27 @@ final class SelectBinder {
           .at(expr.position());
     }
     return key;
+  }
+
+  /// Two entries of the select list are two keys, even if they are equal: a grouping set may have
+  /// only one of them.
+  private Scalar keyAt(int index) {
+    Scalar value = list.values().get(index);
+    boolean hasSets =
+        select.groupBy().stream()
+            .anyMatch(
+                each ->
+                    each instanceof Expr.Operation set
+                        && set.operator().matches("rollup|cube|grouping sets|distinct"));
+    if (hasSets && keyEntries.computeIfAbsent(value, _ -> index) != index) {
+      list.values()
+          .set(
+              index,
+              new Scalar.Apply(
+                  Op.COALESCE, Collections.nCopies(keyEntries.size() + 1, value), value.type()));
+      keyEntries.put(list.values().get(index), index);
+    }
+    return list.values().get(index);
   }
 
   private Rel latest(Rel input) {

@@ -81,9 +81,16 @@ final class SetCallBinder {
     if (call.distinct()) {
       args.forEach(value -> binder.strict.key(value, false));
     }
+    boolean ofReals =
+        name.equals("sum")
+            && args.size() == 1
+            && args.getFirst().type().kind() == SqlType.Kind.REAL;
     Scalar result = resolved(star, filter, windows);
     scope.windows = windows;
-    return result;
+    // The sum is kept as a double, so only its result is rounded.
+    return ofReals && result.type().kind() == SqlType.Kind.DOUBLE
+        ? Scalars.cast(result, SqlType.REAL)
+        : result;
   }
 
   private Scalar resolved(boolean star, @Nullable Scalar filter, @Nullable Windows windows) {

@@ -2,6 +2,7 @@ package dev.varve.sql.plan.bind;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.View;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The table that a statement changes, named directly or through views that each read one table or
@@ -193,6 +195,23 @@ final class Target {
     if (scan.columns().getLast().used()) {
       require(Privilege.SELECT);
     }
+  }
+
+  /// Returns whether the target is a view without a default of its own for a column of the table.
+  /// An update to `DEFAULT` then gives null.
+  boolean lacksViewDefault(int ordinal) {
+    Column stored = scan.table().columns().get(ordinal);
+    if (relations.size() < 2
+        || stored.generatedSql() != null
+        || (stored.type().domain() != null && stored.defaultSql() == null)) {
+      return false;
+    }
+    List<Column> shown = binder.schema().entry(relations.getFirst()).definition().columns();
+    return IntStream.range(0, shown.size())
+        .noneMatch(
+            i ->
+                fields().get(i).column().equals(scan.columns().get(ordinal))
+                    && shown.get(i).defaultSql() != null);
   }
 
   /// Returns whether a field is a column of the table itself.

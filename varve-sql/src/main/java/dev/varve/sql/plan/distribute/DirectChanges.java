@@ -93,14 +93,15 @@ record DirectChanges(Distributor planner, StatementContext context) {
             new Rel.RemoteChange(change, outputs));
   }
 
-  /// A default may call a sequence, and a new value in a serial column raises one. A name that is
-  /// assigned to a `regclass` may be one that the shards lack.
+  /// A default may call a sequence, and a new value in an `AUTO_INCREMENT` column raises a counter.
+  /// A name that is assigned to a `regclass` may be one that the shards lack.
   private static boolean needsCoordinator(Rel.Scan target, List<Scalar> row) {
     for (int i = 0; i < row.size(); i++) {
       Column column = target.table().columns().get(i);
       Scalar value = row.get(i);
       if (column.generatedSql() == null
-          && ((column.autoIncrement() || Shipping.hasNames(target.columns().get(i)))
+          && (((column.autoIncrement() && column.sequenceId() == 0)
+                  || Shipping.hasNames(target.columns().get(i)))
               ? !value.equals(target.columns().get(i))
               : value instanceof Scalar.Constant constant
                   && constant.value() == TableWriter.DEFAULT)) {

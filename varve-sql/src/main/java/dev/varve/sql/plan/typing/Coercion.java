@@ -100,7 +100,8 @@ public final class Coercion {
         : value;
   }
 
-  public Scalar cast(Scalar value, SqlType type) {
+  public Scalar cast(Scalar given, SqlType type) {
+    Scalar value = OpenLiterals.toward(given, type);
     if (type.isDateTime() && NanosecondTimes.isTime(value)) {
       return Scalars.cast(nanoseconds.asInstant(value), type);
     }
@@ -151,7 +152,8 @@ public final class Coercion {
   }
 
   /// Evaluates `CAST`.
-  public Scalar castExplicitly(Scalar value, SqlType target) {
+  public Scalar castExplicitly(Scalar given, SqlType target) {
+    Scalar value = strict.isOn() ? given : OpenLiterals.toward(given, target);
     // A cast among text types keeps the collation.
     SqlType type =
         value.type().definition() instanceof CollatedType text
@@ -174,7 +176,7 @@ public final class Coercion {
     if (result instanceof Scalar.Constant && type.kind() == SqlType.Kind.TEXT) {
       declaredText.add(result);
     }
-    return result;
+    return OpenLiterals.closed(result);
   }
 
   /// Returns the types by which an overload is chosen, with quoted literals marked.
@@ -205,7 +207,7 @@ public final class Coercion {
     SqlType common = SqlType.NULL;
     boolean untyped = false;
     boolean text = false;
-    for (Scalar value : values) {
+    for (Scalar value : OpenLiterals.beside(values)) {
       if (isUntyped(value)) {
         untyped = true;
         text |= value.type().kind() == SqlType.Kind.TEXT;
@@ -248,7 +250,7 @@ public final class Coercion {
                       : adopt(value, SqlType.TEXT))
           .toList();
     }
-    List<Scalar> result = new ArrayList<>(values);
+    List<Scalar> result = new ArrayList<>(OpenLiterals.beside(values));
     // Beside `char(n)`, the cast decides whether trailing spaces count.
     Scalar padded = null;
     for (Scalar value : values) {

@@ -17,8 +17,7 @@ import java.util.function.Function;
 public final class RoundedIntegers {
   private static final Set<String> FUNCTIONS =
       Set.of("ceil", "ceiling", "floor", "round", "sign", "trunc");
-  private static final Set<Op> OPERATORS =
-      Set.of(Op.ADD, Op.SUBTRACT, Op.MULTIPLY, Op.DIVIDE, Op.REMAINDER);
+  private static final Set<Op> OPERATORS = Set.of(Op.ADD, Op.SUBTRACT, Op.MULTIPLY, Op.REMAINDER);
 
   private RoundedIntegers() {}
 

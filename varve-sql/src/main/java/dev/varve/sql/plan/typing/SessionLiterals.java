@@ -118,9 +118,22 @@ public final class SessionLiterals {
   /// Rewrites an expression that is going to be read as a type, if it is only a literal or a row
   /// constructor with literals.
   public static String rewrite(String sql, SqlType type, TypeContext session) {
+    Expr expr = Parser.parseExpression(sql);
+    if (expr instanceof Expr.Literal(byte[] bytes, int _) && type.kind() == SqlType.Kind.BYTES) {
+      return "'" + Values.toText(bytes) + "'";
+    }
     SessionLiterals literals = new SessionLiterals(session);
-    literals.read(Parser.parseExpression(sql), type);
-    return withNameCast(literals.rewrite(sql), type);
+    literals.read(expr, type);
+    return withNameCast(withListType(literals.rewrite(sql), type), type);
+  }
+
+  /// Makes an expression that is only a list an array, if its column needs one. See [OpenLiterals].
+  public static String withListType(String sql, SqlType type) {
+    return (type.isArray() || type.isJson())
+            && sql.startsWith("[")
+            && Parser.parseExpression(sql) instanceof Expr.Call
+        ? "ARRAY" + sql
+        : sql;
   }
 
   /// Casts a default that is only an object's name, so that it depends on that object.

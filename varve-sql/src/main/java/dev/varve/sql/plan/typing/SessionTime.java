@@ -1,14 +1,15 @@
 package dev.varve.sql.plan.typing;
 
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
-import java.util.ArrayList;
 import java.util.List;
 
 /// Binds what depends on the session's zone, date style or clock. A plan is cached and shared, so
@@ -24,7 +25,7 @@ public final class SessionTime {
 
   /// Rewrites `column::timestamptz op instant` as a comparison of the column with a local time, so
   /// that indexes and the bounds of segments apply. Other conditions are returned as they are.
-  public static Scalar onColumn(FunctionRegistry functions, Scalar condition) {
+  public static Scalar onColumn(Schema schema, FunctionRegistry functions, Scalar condition) {
     if (!(condition instanceof Scalar.Apply test)
         || !(test.op().isComparison() || test.op() == Op.IN)) {
       return condition;
@@ -37,18 +38,39 @@ public final class SessionTime {
     if (op == Op.NE
         || !isConvertedColumn(converted)
         || !Scalars.columns(instants).isEmpty()
-        // An equality repeats its operands.
-        || ((op == Op.EQ || op == Op.IN) && !Scalars.subqueries(instants).isEmpty())
+        // In a zone with several offsets, the operands are repeated.
+        || (!schema.path().fixedZone() && !Scalars.subqueries(instants).isEmpty())
         || instants.stream().anyMatch(Scalars::isVolatile)) {
       return condition;
     }
-    String name = op == Op.GT || op == Op.LE ? "last_local_time" : "first_local_time";
+    Scalar column = converted.arg(0);
+    List<Scalar> least = localTimes(functions, "first_local_time", instants);
+    if (schema.path().fixedZone()) {
+      return test(op, column, least);
+    }
+    // Around a change of offset, local times are skipped or repeated, and only the cast is exact.
+    List<Scalar> greatest = localTimes(functions, "last_local_time", instants);
+    if (op == Op.EQ || op == Op.IN) {
+      return Scalars.join(
+          Op.AND, List.of(test(Op.IN, column, Rels.concat(least, greatest)), condition));
+    }
+    boolean upward = op == Op.GT || op == Op.GE;
+    Scalar possible = test(op, column, upward ? least : greatest);
+    Scalar certain = test(op, column, upward ? greatest : least);
+    return Scalars.join(
+        Op.AND, List.of(possible, Scalars.join(Op.OR, List.of(certain, condition))));
+  }
+
+  private static List<Scalar> localTimes(
+      FunctionRegistry functions, String name, List<Scalar> instants) {
     BoundFunction bound = functions.resolve(name, List.of(SqlType.TIMESTAMPTZ));
-    List<Scalar> operands = new ArrayList<>(converted.args());
-    instants.forEach(instant -> operands.add(new Scalar.Call(name, bound, List.of(instant))));
-    Scalar direct = new Scalar.Apply(op, operands, SqlType.BOOLEAN);
-    // In an hour that occurs twice, no local time equals an instant of the first.
-    return op == Op.EQ || op == Op.IN ? Scalars.join(Op.AND, List.of(direct, condition)) : direct;
+    return instants.stream()
+        .<Scalar>map(each -> new Scalar.Call(name, bound, List.of(each)))
+        .toList();
+  }
+
+  private static Scalar test(Op op, Scalar column, List<Scalar> times) {
+    return new Scalar.Apply(op, Rels.concat(List.of(column), times), SqlType.BOOLEAN);
   }
 
   private static boolean isConvertedColumn(Scalar value) {

@@ -78,12 +78,10 @@ public final class Strictness {
         && value.type().kind() == SqlType.Kind.NULL) {
       return isOpen(parameter) ? PseudoType.LITERAL : SqlType.NULL;
     }
-    if (value instanceof Scalar.Constant constant) {
-      return constant.value() instanceof byte[]
-          ? SqlType.NULL
-          : value.type().kind() == SqlType.Kind.NULL
-              ? PseudoType.LITERAL
-              : types.argumentTypes(List.of(value)).getFirst();
+    if (value instanceof Scalar.Constant) {
+      return value.type().kind() == SqlType.Kind.NULL
+          ? PseudoType.LITERAL
+          : types.argumentTypes(List.of(value)).getFirst();
     }
     return NanosecondTimes.isTime(value) || isUncertain(value) ? SqlType.NULL : value.type();
   }
@@ -300,18 +298,33 @@ public final class Strictness {
     }
   }
 
+  private static boolean isVisible(Schema schema, ExtensionKind extension, TypeName name) {
+    return extension.find(schema) != null
+        && (name.schema() != null
+            || schema.isForStoredText()
+            || schema.searchedSchemas(true).contains(extension.home(schema)));
+  }
+
   /// Returns the type that a name has resolved to, or throws if the schema is strict and PostgreSQL
   /// would not know the name.
   public static SqlType named(Schema schema, TypeName name, SqlType type) {
     if (!schema.isStrict() || UserTypes.id(type) != 0) {
       return type;
     }
-    ExtensionKind extension = StrictCasts.covers(type) ? ExtensionKind.of(type) : null;
+    ExtensionKind extension = ExtensionKind.of(type);
+    if (extension != null && !StrictCasts.covers(type) && extension.find(schema) == null) {
+      extension = null; // A type such as `vector` is Varve's own until its extension is created.
+    }
     if (FOREIGN_TYPES.matcher(name.name()).matches()
-        || (extension != null && extension.find(schema) == null)) {
+        || (extension != null && !isVisible(schema, extension, name))) {
       throw new SqlException(
               SqlState.UNDEFINED_OBJECT, "type " + Names.quote(name.name()) + " does not exist")
-          .withHint(extension == null ? "Use " + type.standardName() + "." : installing(extension))
+          .withHint(
+              extension == null
+                  ? "Use " + type.standardName() + "."
+                  : extension.find(schema) == null
+                      ? installing(extension)
+                      : "Qualify the name, or add its schema to search_path.")
           .at(name.position());
     }
     if (name.name().equals("text") && !name.arguments().isEmpty()) {

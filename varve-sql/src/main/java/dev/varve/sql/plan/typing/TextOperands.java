@@ -8,8 +8,10 @@ import dev.varve.sql.function.Primitive;
 import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.CitextType;
+import dev.varve.sql.type.CollatedLike;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
@@ -74,6 +76,17 @@ public final class TextOperands {
   public static boolean likeIgnoresCase(Scalar value) {
     return value.type().isSame(CitextType.CITEXT)
         || (value.type().definition() instanceof CollatedType type && type.ignoresCase());
+  }
+
+  /// Returns `LIKE` under a collation, for the text, the pattern and the escape.
+  public static Scalar like(CollatedType type, Scalar[] operands) {
+    return Scalars.call(
+        "like",
+        SqlType.BOOLEAN,
+        List.of(operands),
+        a ->
+            CollatedLike.matches(
+                type, a.get(0).toString(), a.get(1).toString(), a.get(2).toString()));
   }
 
   /// Starts the flags of a regular expression function on `citext` with `i`.

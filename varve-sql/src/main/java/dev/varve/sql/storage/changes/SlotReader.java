@@ -88,6 +88,8 @@ public final class SlotReader implements AutoCloseable {
             .selection()
             .publications()
             .forEach(each -> Publication.named(log.store.schema().catalog(), slot.database, each));
+      } else {
+        TestDecoding.requireComplete(log.store.schema().catalog(), slot.database);
       }
     } catch (RuntimeException e) {
       log.slots.release(slot);

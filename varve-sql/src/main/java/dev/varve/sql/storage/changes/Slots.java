@@ -2,6 +2,7 @@ package dev.varve.sql.storage.changes;
 
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Role;
@@ -109,6 +110,13 @@ public final class Slots {
     return false;
   }
 
+  /// Throws if a changed catalog has a table that a consumer of all tables would miss.
+  public void validate(Catalog catalog) {
+    slots.stream()
+        .filter(slot -> slot.plugin.equals(TestDecoding.NAME))
+        .forEach(slot -> TestDecoding.requireComplete(catalog, slot.database));
+  }
+
   /// Returns whether a consumer reads the tables that no publication includes.
   boolean readEverything(int database) {
     for (Slot slot : slots) {
@@ -168,6 +176,9 @@ public final class Slots {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "cannot enable failover for a temporary replication slot");
+    }
+    if (plugin.equals(TestDecoding.NAME)) {
+      TestDecoding.requireComplete(log.store.schema().catalog(), session.activity().database());
     }
     log.store.gate.checkFeature("replication slots");
     var _ = log.identifier();

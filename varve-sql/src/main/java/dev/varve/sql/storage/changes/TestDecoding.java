@@ -4,9 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.setting.Options;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.syntax.Spelling;
+import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.time.Instant;
@@ -24,6 +31,20 @@ final class TestDecoding implements OutputPlugin {
   private final Selection selection;
   private final boolean withIds;
   private final boolean withTimes;
+
+  /// Throws if a database has a table whose changes this plugin would miss.
+  static void requireComplete(Catalog catalog, int database) {
+    Schema schema = new Schema(catalog, SearchPath.PUBLIC);
+    for (Table table : catalog.distributed()) {
+      if (schema.namespace(schema.entry(table.id())).database() == database) {
+        throw new SqlException(
+                SqlState.FEATURE_NOT_SUPPORTED,
+                "a slot of test_decoding cannot include the distributed table "
+                    + Names.quote(table.name()))
+            .withHint("Use pgoutput, with a publication of the other tables.");
+      }
+    }
+  }
 
   TestDecoding(Options options, ValueFormat values) {
     this.values = values;

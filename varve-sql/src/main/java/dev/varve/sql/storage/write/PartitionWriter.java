@@ -79,7 +79,6 @@ final class PartitionWriter {
   /// The row that [#admits] has routed to [#last], and that is about to be inserted.
   private @Nullable Object @Nullable [] admitted;
 
-  private boolean givesNumber;
   private long lastId;
   private byte @Nullable [] conflict;
   private boolean upserts;
@@ -118,7 +117,7 @@ final class PartitionWriter {
   /// Fills in the table's own defaults, and finds the row's leaf.
   private Leaf route(@Nullable Object[] row) {
     lastId = context.generatedId();
-    givesNumber = rows.rules.givesNumber(row);
+
     rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
     if (table.bound() != null) {
       requireNonNull(rows.rules.partitionKeys).require(context, row);
@@ -226,9 +225,7 @@ final class PartitionWriter {
       context.generatedId(lastId);
       return;
     }
-    if (givesNumber) {
-      rows.rules.follow(context, null, row);
-    }
+
     changed(Event.INSERT, null, row);
   }
 

@@ -228,23 +228,21 @@ public final class TableWriter implements StatementWriter {
       partitions.insert(row, guard);
       return;
     }
-    boolean givesNumber = complete(row, guard);
+    complete(row, guard);
     int shard = place(row);
     if (shard == ShardAccess.LOCAL) {
-      add(row, givesNumber);
+      add(row);
     } else {
       requireNonNull(remote).add(shard, RowOperation.INSERT, table.id()).values(row);
-      added(row, givesNumber);
+      added(row);
     }
   }
 
   /// Fills in the defaults of a new row that a shard will insert by itself, and returns that shard.
   public int route(@Nullable Object[] row) {
-    boolean givesNumber = rows.rules.givesNumber(row);
+
     var _ = rows.rules.supply(context, rows.writes, row, RowRules.Purpose.INSERT);
-    if (givesNumber) {
-      rows.rules.follow(context, null, row);
-    }
+
     return place(row);
   }
 
@@ -284,11 +282,11 @@ public final class TableWriter implements StatementWriter {
       return partitions.insertOrConflict(row, arbiters, guard);
     }
     long lastId = context.generatedId();
-    boolean givesNumber = complete(row, guard);
+    complete(row, guard);
     int shard = place(row);
     if (shard != ShardAccess.LOCAL) {
       RowConflict conflict = requireNonNull(remote).insertOrConflict(shard, table, row, arbiters);
-      var _ = addedIf(conflict == null, row, givesNumber, lastId);
+      var _ = addedIf(conflict == null, row, lastId);
       return conflict;
     }
     for (Index index : arbiters) {
@@ -300,7 +298,7 @@ public final class TableWriter implements StatementWriter {
             owner, context.pieces().forPlan(requireNonNull(read(node))), isWritten(node));
       }
     }
-    add(row, givesNumber);
+    add(row);
     return null;
   }
 
@@ -320,14 +318,11 @@ public final class TableWriter implements StatementWriter {
       return partitions.insertUnlessPresent(row, arbiters, guard);
     }
     long lastId = context.generatedId();
-    boolean givesNumber = complete(row, guard);
+    complete(row, guard);
     int shard = place(row);
     if (shard != ShardAccess.LOCAL) {
       return addedIf(
-          requireNonNull(remote).insertUnlessPresent(shard, table, row, arbiters),
-          row,
-          givesNumber,
-          lastId);
+          requireNonNull(remote).insertUnlessPresent(shard, table, row, arbiters), row, lastId);
     }
     long locks = context.transaction().lockCount();
     for (Index index : arbiters) {
@@ -340,15 +335,13 @@ public final class TableWriter implements StatementWriter {
         return false;
       }
     }
-    add(row, givesNumber);
+    add(row);
     return true;
   }
 
-  /// Completes a new row, and returns whether it came with a value for a serial column.
-  private boolean complete(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
-    boolean givesNumber = rows.rules.givesNumber(row);
+  private void complete(@Nullable Object[] row, @Nullable Consumer<@Nullable Object[]> guard) {
+
     rows.rules.complete(context, rows.writes, null, row, guard);
-    return givesNumber;
   }
 
   /// Gives a row of a time series the values of a new one with its time and key, except for nulls.
@@ -370,7 +363,7 @@ public final class TableWriter implements StatementWriter {
     report(row);
   }
 
-  private void add(@Nullable Object[] row, boolean givesNumber) {
+  private void add(@Nullable Object[] row) {
     Node same = duplicates == null ? null : duplicates.find(row);
     if (same != null) {
       merge(same, row);
@@ -389,13 +382,12 @@ public final class TableWriter implements StatementWriter {
       foreignKeys.requireParents(null, row, false);
     }
     replicate(RowOperation.INSERT, null, row);
-    added(row, givesNumber);
+    added(row);
   }
 
-  private boolean addedIf(
-      boolean inserted, @Nullable Object[] row, boolean givesNumber, long lastId) {
+  private boolean addedIf(boolean inserted, @Nullable Object[] row, long lastId) {
     if (inserted) {
-      added(row, givesNumber);
+      added(row);
     } else {
       context.generatedId(lastId);
     }
@@ -406,14 +398,12 @@ public final class TableWriter implements StatementWriter {
     new LiveState(context).count(rows, kind, 1);
   }
 
-  private void added(@Nullable Object[] row, boolean givesNumber) {
+  private void added(@Nullable Object[] row) {
     if (descendants != null) {
       descendants.current = this;
     }
     count(RowCounts.Kind.INSERTED);
-    if (givesNumber) {
-      rows.rules.follow(context, null, row);
-    }
+
     if (triggers != null) {
       triggers.changed(Event.INSERT, null, row);
     }
@@ -475,7 +465,7 @@ public final class TableWriter implements StatementWriter {
     if (row != null) {
       rows.rules.complete(context, rows.writes, old, row, guard);
       RowRules.requireSameSlot(table, old, table, row);
-      rows.rules.follow(context, old, row);
+
       report(row);
     }
     shards.change(table, key, row);
@@ -640,7 +630,7 @@ public final class TableWriter implements StatementWriter {
     if (foreignKeys != null) {
       foreignKeys.requireParents(old, row, moves);
     }
-    rows.rules.follow(context, old, row);
+
     if (triggers != null) {
       triggers.changed(Event.UPDATE, old, row);
     }

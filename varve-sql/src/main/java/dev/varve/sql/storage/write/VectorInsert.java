@@ -94,9 +94,7 @@ public final class VectorInsert {
       Column column = table.columns().get(i);
       sources[i] = ordinals.indexOf(i);
       if (column.generatedSql() != null
-          || (column.sequenceId() == 0
-              ? column.autoIncrement()
-              : sources[i] < 0 || !isSigned(column.type(), column.type()))
+          || (column.sequenceId() == 0 ? column.autoIncrement() : sources[i] < 0)
           || column.type().domain() != null
           || (sources[i] < 0 && (column.defaultSql() != null || column.rejectsNull()))) {
         return null;
@@ -132,8 +130,7 @@ public final class VectorInsert {
         if (sources[i] >= 0 && columns[i] != given[sources[i]] && hasLongValue(columns[i], count)) {
           return false;
         }
-        if ((definitions[i].rejectsNull() || definitions[i].sequenceId() != 0)
-            && hasNull(columns[i], count)) {
+        if (definitions[i].rejectsNull() && hasNull(columns[i], count)) {
           return false;
         }
       }
@@ -156,9 +153,8 @@ public final class VectorInsert {
     } else {
       addRows(columns, count);
     }
-    if (appended && count > 0) {
-      raiseSequences(columns, count);
-    }
+    if (appended && count > 0) {}
+
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, appended ? count : 0);
     return appended;
   }
@@ -169,16 +165,6 @@ public final class VectorInsert {
     return time >= 0
         && SeriesTimes.toMicros(columns[time].longs[0], table.timeType())
             < requireNonNull(table.series()).horizon(System.currentTimeMillis());
-  }
-
-  private void raiseSequences(ColumnVector[] columns, int count) {
-    @Nullable Object[] greatest = new Object[columns.length];
-    for (int i = 0; i < columns.length; i++) {
-      if (definitions[i].sequenceId() != 0) {
-        greatest[i] = Arrays.stream(columns[i].longs, 0, count).max().orElseThrow();
-      }
-    }
-    rows.rules.follow(context, null, greatest);
   }
 
   /// Sends each shard its rows. Returns false if this one has some, whose errors must name their
@@ -206,7 +192,7 @@ public final class VectorInsert {
             out.list(part, out::bytes);
           });
     }
-    raiseSequences(columns, count);
+
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, count);
     return true;
   }

@@ -4,13 +4,15 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// A pattern that PostgreSQL rejects and Java accepts, such as `\p{L}` or `a*+`. Release 0.1 used
-/// Java's syntax, so such patterns are in programs and stored constraints.
+/// A pattern in Java's syntax that a release up to 0.4.0 has stored. The upgrade gives it a prefix.
 final class JavaRegex extends Regex {
   private static final Pattern POSIX_CLASS =
       Pattern.compile("(?<=\\[[^\\]]{0,99}|:\\])\\[:([a-z])([a-z]{4,5}):\\]");
+
+  static final String PREFIX = "***java:";
 
   private final Pattern pattern;
 
@@ -22,6 +24,15 @@ final class JavaRegex extends Regex {
                 | (flags.stopsAtNewline() ? 0 : Pattern.DOTALL)
                 | (flags.anchorsAtNewline() ? Pattern.MULTILINE : 0)
                 | (flags.expanded() ? Pattern.COMMENTS : 0));
+  }
+
+  static boolean accepts(String source) {
+    try {
+      var _ = new JavaRegex(source, Flags.DEFAULT);
+      return true;
+    } catch (PatternSyntaxException _) {
+      return false;
+    }
   }
 
   private static String property(MatchResult name) {

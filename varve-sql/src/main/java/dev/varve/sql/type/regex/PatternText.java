@@ -5,6 +5,8 @@ import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// A position in a pattern. Reads the parts that stand for characters: escapes and brackets.
@@ -25,6 +27,9 @@ final class PatternText {
 
   private final String text;
   int at;
+
+  /// Whether the classes of [Properties] are allowed.
+  boolean properties = true;
 
   PatternText(String text) {
     this.text = text;
@@ -56,6 +61,16 @@ final class PatternText {
     boolean seen = sees(expected);
     at += seen ? expected.length() : 0;
     return seen;
+  }
+
+  /// Reads what a pattern matches here, or returns null.
+  @Nullable String take(Pattern form) {
+    Matcher found = form.matcher(text).region(at, text.length());
+    if (!found.lookingAt()) {
+      return null;
+    }
+    at = found.end();
+    return found.group();
   }
 
   int next() {
@@ -164,6 +179,10 @@ final class PatternText {
         throw invalid("invalid character class");
       }
       return named;
+    }
+    IntPredicate property = escapes ? Properties.read(this) : null;
+    if (property != null) {
+      return property;
     }
     IntPredicate shorthand = escapes && peek(0) == '\\' ? CharSet.shorthand(peek(1)) : null;
     at += shorthand == null ? 0 : 2;

@@ -1,6 +1,5 @@
 package dev.varve.sql.type.regex;
 
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Strict;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.PatternSyntaxException;
@@ -19,28 +18,29 @@ public abstract sealed class Regex permits PosixRegex, JavaRegex {
     void chargeScratch(long bytes);
   }
 
-  private record Recent(String pattern, Flags flags, Regex regex) {}
+  private record Recent(String pattern, Flags flags, Regex regex, boolean hasProperties) {}
 
   private static final AtomicReferenceArray<@Nullable Recent> RECENT =
       new AtomicReferenceArray<>(32);
 
   Regex() {}
 
-  /// Compiles a pattern, or returns a recent result. A pattern that is valid only in Java's syntax
-  /// has Java's meaning.
+  /// Compiles a pattern, or returns a recent result.
   public static Regex compile(String pattern, Flags flags, Guard guard) {
     int slot = Math.floorMod(pattern.hashCode() + (flags.ignoreCase() ? 1 : 0), RECENT.length());
     Recent recent = RECENT.get(slot);
     if (recent != null
         && recent.pattern.equals(pattern)
         && recent.flags.equals(flags)
-        && !(recent.regex instanceof JavaRegex && Strict.isOn())) {
+        && !(recent.hasProperties && Strict.isOn())) {
       return recent.regex;
     }
     guard.chargeScratch(160L * pattern.length());
     Regex regex = parse(pattern, flags, guard);
     if (pattern.length() < 1000 && regex.isSmall()) {
-      RECENT.set(slot, new Recent(pattern, flags, regex));
+      RECENT.set(
+          slot,
+          new Recent(pattern, flags, regex, pattern.contains("\\p") || pattern.contains("\\P")));
     }
     return regex;
   }
@@ -48,27 +48,34 @@ public abstract sealed class Regex permits PosixRegex, JavaRegex {
   /// Throws if a pattern is not in PostgreSQL's syntax.
   public static void check(String pattern, Flags flags) {
     try {
-      new RegexParser(pattern, flags).parse();
+      new RegexParser(pattern, flags).standard().parse();
     } catch (PatternText.Malformed e) {
       throw PatternText.invalid(e.reason);
     }
   }
 
+  /// Returns a pattern of a release up to 0.4.0 in a form that keeps its meaning. Those releases
+  /// gave a pattern Java's meaning if PostgreSQL would reject it.
+  public static String withFormerMeaning(String pattern) {
+    try {
+      new RegexParser(pattern, Flags.DEFAULT).standard().parse();
+      return pattern;
+    } catch (PatternText.Malformed _) {
+      return pattern.startsWith(JavaRegex.PREFIX) || !JavaRegex.accepts(pattern)
+          ? pattern
+          : JavaRegex.PREFIX + pattern;
+    }
+  }
+
   private static Regex parse(String pattern, Flags flags, Guard guard) {
     try {
-      return new PosixRegex(new RegexParser(pattern, flags), guard);
+      return pattern.startsWith(JavaRegex.PREFIX) && flags.syntax() == Flags.Syntax.ADVANCED
+          ? new JavaRegex(pattern.substring(JavaRegex.PREFIX.length()), flags)
+          : new PosixRegex(new RegexParser(pattern, flags), guard);
     } catch (PatternText.Malformed e) {
-      if (flags.syntax() != Flags.Syntax.ADVANCED) {
-        throw PatternText.invalid(e.reason);
-      }
-      try {
-        Strict.reject(
-            SqlState.INVALID_REGULAR_EXPRESSION,
-            "invalid regular expression: only Java has this syntax");
-        return new JavaRegex(pattern, flags);
-      } catch (PatternSyntaxException _) {
-        throw PatternText.invalid(e.reason);
-      }
+      throw PatternText.invalid(e.reason);
+    } catch (PatternSyntaxException e) {
+      throw PatternText.invalid(e.getDescription());
     }
   }
 

@@ -32,6 +32,12 @@ final class RegexParser {
     this.flags = flags;
   }
 
+  /// Rejects what Varve adds to the syntax of PostgreSQL.
+  RegexParser standard() {
+    in.properties = false;
+    return this;
+  }
+
   int groups() {
     return groups;
   }
@@ -180,6 +186,11 @@ final class RegexParser {
     }
     if (basic() ? in.sees("\\{") : atBound() || "*+?".indexOf(in.peek(0)) >= 0) {
       throw new Malformed(BAD_QUANTIFIER);
+    }
+    IntPredicate property = advanced() ? Properties.read(in) : null;
+    if (property != null) {
+      return new Node.Chars(
+          new CharSet(flags.ignoreCase() ? CharSet.ignoringCase(property) : property));
     }
     int c = in.next();
     return switch (c) {

@@ -9,6 +9,8 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoField;
+import java.time.temporal.Temporal;
 
 /// The ranges of dates and times, and conversions between their boxed and unboxed forms.
 ///
@@ -57,6 +59,19 @@ public final class DateTimes {
     return holds(day * 86_400)
         ? day * MICROS_PER_DAY
         : infinity(value.equals(LocalDate.MAX), value.equals(LocalDate.MIN));
+  }
+
+  /// Like [#micros], for an application's timestamp. Its nanoseconds are rounded, as pgJDBC does.
+  public static long roundedMicros(Object value) {
+    long micros = micros(value);
+    boolean up =
+        isFinite(micros) && ((Temporal) value).get(ChronoField.NANO_OF_SECOND) % 1000 >= 500;
+    return up ? checked(micros + 1) : micros;
+  }
+
+  /// Like [#roundedMicros], for a time of day.
+  public static long roundedMicrosOfDay(LocalTime time) {
+    return (time.toNanoOfDay() + 500) / 1000;
   }
 
   /// Returns whether a time is certain to need neither rounding nor a range check.

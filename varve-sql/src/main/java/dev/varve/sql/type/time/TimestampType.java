@@ -1,6 +1,8 @@
 package dev.varve.sql.type.time;
 
 import dev.varve.sql.type.Conversion;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.TypeContext;
@@ -11,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// `timestamp` and `timestamptz`, with values of the classes `LocalDateTime` and `Instant`.
 public final class TimestampType extends ClockType {
   private static final long EPOCH_MICROS = DateType.EPOCH_DAYS * DateTimes.MICROS_PER_DAY;
+
+  private static final long MICROS_MIN = 100_000_000_000_000L;
+  private static final long MICROS_END = 1000 * MICROS_MIN;
 
   private final boolean zoned;
 
@@ -78,11 +83,27 @@ public final class TimestampType extends ClockType {
         : new Jdbc(java.sql.Types.TIMESTAMP, java.sql.Timestamp.class, 26);
   }
 
-  /// An integer counts microseconds since 1970, in any zone.
+  /// Reads an integer as microseconds since 1970, in any zone. Seconds, milliseconds and
+  /// nanoseconds of our time are outside the accepted range.
+  private Object fromMicros(long micros) {
+    if (micros < MICROS_MIN || micros >= MICROS_END) {
+      throw new SqlException(
+              SqlState.DATETIME_FIELD_OVERFLOW,
+              "the integer "
+                  + micros
+                  + " is no timestamp: it would count microseconds, which must fall in the years"
+                  + " 1973 to 5138")
+          .withHint(
+              "Name its unit with to_timestamp(seconds), timestamp_millis(n), timestamp_micros(n)"
+                  + " or timestamp_nanos(n).");
+    }
+    return fromLong(micros, type());
+  }
+
   @Override
   public @Nullable Conversion from(SqlType source) {
     if (source.isInteger()) {
-      return Conversion.explicit((value, _) -> fromLong(DateTimes.checked((Long) value), type()));
+      return Conversion.explicit((value, _) -> fromMicros((Long) value));
     }
     return source.isDateTime() ? Conversion.explicit(this::convert) : null;
   }

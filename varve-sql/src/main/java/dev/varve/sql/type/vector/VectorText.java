@@ -3,12 +3,16 @@ package dev.varve.sql.type.vector;
 import dev.varve.sql.type.NumberText;
 import dev.varve.sql.type.SqlType;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 
 /// Reads and writes the text of a vector, such as `[1,-2.5,3e-05]`.
 ///
 /// Plain decimal numbers are converted in place. Every other element goes to [NumberText], so the
 /// results and the errors are those of `real`.
 final class VectorText {
+  private static final Pattern DECIMAL =
+      Pattern.compile("\\s*[-+]?(\\d++\\.?\\d*+|\\.\\d++)([eE][-+]?\\d++)?\\s*");
+
   /// Digits beyond this mantissa change the value by less than a double's precision.
   private static final long MANTISSA_MAX = 100_000_000_000_000_000L;
 
@@ -134,7 +138,10 @@ final class VectorText {
     int end = comma < 0 ? text.length - 1 : comma;
     String number = list.substring(position, end);
     position = end + 1;
-    return VectorType.element((float) NumberText.parseFloat(number, SqlType.REAL));
+    // As in pgvector, an element that is too small for a float is zero.
+    return DECIMAL.matcher(number).matches() && Float.parseFloat(number) == 0
+        ? 0
+        : VectorType.element((float) NumberText.parseFloat(number, SqlType.REAL));
   }
 
   static String format(float[] vector) {

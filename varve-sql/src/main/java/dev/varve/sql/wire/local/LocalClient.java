@@ -2,8 +2,9 @@ package dev.varve.sql.wire.local;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Accounts;
+import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
-import dev.varve.sql.catalog.Role;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Description;
@@ -11,7 +12,6 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.Channels;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -20,23 +20,15 @@ import dev.varve.sql.wire.Startup;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A session of the application itself, which needs no password. A user that is no role is the
-/// administrator.
+/// A session of the application itself, which needs no password.
 final class LocalClient extends Client {
   private final Database database;
-  private final String user;
+  private final Caller user;
 
-  LocalClient(Database database, String name) {
+  LocalClient(Database database, Startup startup) {
     super(0);
     this.database = database;
-    Role role = database.findRole(name);
-    boolean isRole = role != null && !role.is(Role.Attribute.EXTERNAL);
-    if (isRole && !requireNonNull(role).is(Role.Attribute.LOGIN)) {
-      throw new SqlException(
-          SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
-          "role " + Names.quote(name) + " is not permitted to log in");
-    }
-    user = isRole ? name : Role.DEFAULT;
+    user = database.logIn(startup.user(), startup.database());
   }
 
   void open(Startup startup) {
@@ -49,12 +41,17 @@ final class LocalClient extends Client {
 
   @Override
   public String user() {
-    return user;
+    return user.user();
+  }
+
+  @Override
+  public Accounts accounts() {
+    return user.accounts();
   }
 
   @Override
   public boolean isAdministrator() {
-    return user.equals(Role.DEFAULT);
+    return user.isAdministrator();
   }
 
   @Override

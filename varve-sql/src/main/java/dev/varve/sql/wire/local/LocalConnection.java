@@ -158,7 +158,7 @@ final class LocalConnection implements Host {
 
   private void logIn(Startup startup) throws IOException {
     lease = opener.get();
-    LocalClient opened = new LocalClient(lease.database(), startup.user());
+    LocalClient opened = new LocalClient(lease.database(), startup);
     client = opened;
     opened.activity().closeWith(onTermination);
     opened.open(startup);

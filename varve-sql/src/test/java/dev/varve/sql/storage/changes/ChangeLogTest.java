@@ -18,6 +18,7 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.ReplicationSession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.Lsn;
@@ -133,7 +134,7 @@ final class ChangeLogTest {
     MemoryFileSystem disk = new MemoryFileSystem();
     for (int life = 0; life < 4; life++) {
       try (Database database = open(disk);
-          Session session = database.session()) {
+          Session session = ToolSession.open(database)) {
         if (life == 0) {
           run(
               session,
@@ -246,6 +247,19 @@ final class ChangeLogTest {
           "0A000",
           assertThrows(SqlException.class, () -> run(session, "DROP TABLE t", publication, table))
               .code());
+    }
+  }
+
+  @Test
+  void a_slot_of_all_tables_and_a_distributed_table_exclude_each_other() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      String table = "CREATE TABLE t (id int PRIMARY KEY) DISTRIBUTE BY (id)";
+      String slot = "SELECT pg_create_logical_replication_slot('all', 'test_decoding')";
+      assertEquals(
+          "0A000", assertThrows(SqlException.class, () -> run(session, table, slot)).code());
+      run(session, "DROP TABLE t", slot);
+      assertEquals("0A000", assertThrows(SqlException.class, () -> run(session, table)).code());
     }
   }
 

@@ -13,6 +13,7 @@ import dev.varve.sql.script.Choices;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
@@ -132,7 +133,7 @@ class ShardForeignKeyTest {
     try (TestShards shards = shards(seed);
         Database twin = Database.inMemory()) {
       Session many = shards.session();
-      Session one = twin.session();
+      Session one = ToolSession.open(twin);
       setup.forEach(sql -> assertEquals(run(one, sql), run(many, sql)));
       for (int step = 0; step < 30; step++) {
         String sql = change(random);
@@ -159,7 +160,7 @@ class ShardForeignKeyTest {
     try (TestShards shards = new TestShards(3);
         Database twin = Database.inMemory()) {
       Session many = shards.session();
-      Session one = twin.session();
+      Session one = ToolSession.open(twin);
       setup(schema, new Random(1)).forEach(each -> assertEquals(run(one, each), run(many, each)));
       assertEquals("", compare(one, many, sql));
     }

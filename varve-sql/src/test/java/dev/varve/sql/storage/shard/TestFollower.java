@@ -8,6 +8,7 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.FollowedLog;
@@ -40,7 +41,7 @@ final class TestFollower implements Storage, DeputyLink {
 
   /// A session that moves to the leader as the server's do.
   final class Client implements AutoCloseable {
-    private Session session = database.session();
+    private Session session = ToolSession.open(database);
     boolean moved;
 
     Client() {

@@ -16,6 +16,7 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.DeputySession;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ShardRecovery;
+import dev.varve.sql.session.ToolSession;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.SqlStore;
@@ -141,7 +142,9 @@ public final class TestShards implements AutoCloseable {
 
   /// Opens a session on the coordinator.
   public Session session() {
-    return coordinator().session();
+    Session session = coordinator().session();
+    session.abortOnError(false);
+    return session;
   }
 
   /// Returns a follower of shard 0. No commit may be under way at the first call.
@@ -155,7 +158,7 @@ public final class TestShards implements AutoCloseable {
   /// Opens a session that the follower coordinates.
   public Session deputySession() {
     follower().catchUp();
-    Session session = follower.database.session();
+    Session session = ToolSession.open(follower.database);
     new DeputySession(session).enable(true);
     return session;
   }

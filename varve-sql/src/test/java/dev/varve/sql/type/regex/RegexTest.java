@@ -68,7 +68,7 @@ class RegexTest {
             throw new CancellationException();
           }
         };
-    for (String pattern : List.of("(a*)(a*)(a*)\\1\\2\\3b", "(?<x>a*)a*a*a*a*c")) {
+    for (String pattern : List.of("(a*)(a*)(a*)\\1\\2\\3b", "***java:(?<x>a*)a*a*a*a*c")) {
       assertThrows(
           CancellationException.class,
           () -> compile(pattern).test("a".repeat(2001) + "b", cancelled));
@@ -87,18 +87,40 @@ class RegexTest {
   }
 
   @Test
-  void patterns_that_only_java_accepts_keep_working() {
+  void the_syntax_of_java_needs_its_prefix() {
     for (String pattern :
         List.of(
-            "^\\p{L}+ ",
-            "\\Q1+1\\E",
-            "(?<n>1)\\+\\k<n>",
-            "\\d++\\z",
-            "(?i:ÄB|b)\\h",
-            "[\\w-.]",
-            "b{1,300}",
-            "\\p{L}[[:space:][:digit:]]")) {
-      assertTrue(compile(pattern).test("äb 1+1", GUARD), pattern);
+            "\\Q1+1\\E", "(?<n>1)\\+\\k<n>", "\\d++\\z", "(?i:ÄB|b)\\h", "[\\w-.]", "b{1,300}")) {
+      assertThrows(SqlException.class, () -> compile(pattern), pattern);
+      assertTrue(compile("***java:" + pattern).test("äb 1+1", GUARD), pattern);
+    }
+  }
+
+  @Test
+  void a_property_matches_what_it_matches_in_java() {
+    Random random = new Random(3);
+    for (int i = 0; i < 2000; i++) {
+      String pattern =
+          random(random, 3, "\\p{L}", "\\P{Lu}+", "[\\p{N}a]", "[^\\p{IsGreek}]?", "\\p{Zs}*", "b");
+      String text = random(random, 5, "a", "b", "Ä", "7", " ", "λ", "𝐀", "-");
+      assertEquals(
+          Pattern.matches(pattern, text),
+          compile("^" + pattern + "$").test(text, GUARD),
+          pattern + " on " + text);
+    }
+  }
+
+  @Test
+  void a_damaged_property_is_an_invalid_pattern() {
+    Random random = new Random(4);
+    for (int i = 0; i < 3000; i++) {
+      String pattern =
+          random(random, 6, "\\p", "\\P", "{", "}", "L", "[", "]", "-", "Is", "=", "\\");
+      try {
+        compile(pattern).test("L-{", GUARD);
+      } catch (SqlException e) {
+        assertEquals(SqlState.INVALID_REGULAR_EXPRESSION, e.state(), pattern);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.NumberText;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -26,12 +27,22 @@ final class VectorTextTest {
     }
   }
 
+  /// Parses a `real`, except that a number too small for it is zero.
+  private static double element(String number) {
+    try {
+      return NumberText.parseFloat(number, SqlType.REAL);
+    } catch (SqlException e) {
+      if (e.state() == SqlState.NUMERIC_VALUE_OUT_OF_RANGE && Float.parseFloat(number) == 0) {
+        return 0;
+      }
+      throw e;
+    }
+  }
+
   private static void check(String inner) {
     String[] numbers = inner.isBlank() ? new String[0] : inner.split(",", -1);
     assertEquals(
-        outcome(
-            () ->
-                Casts.vector(numbers.length, i -> NumberText.parseFloat(numbers[i], SqlType.REAL))),
+        outcome(() -> Casts.vector(numbers.length, i -> element(numbers[i]))),
         outcome(() -> VectorText.parse("[" + inner + "]")),
         inner);
   }
