@@ -28,7 +28,7 @@ final class DumpFileTest {
       SET client_encoding = 'UTF8';
       SELECT pg_catalog.set_config('search_path', '', false);
       \\unrestrict k3y
-      \\connect -reuse-previous=on "dbname='shop'"
+      \\connect -reuse-previous=on "dbname='postgres'"
       CREATE TABLE t (id int GENERATED ALWAYS AS IDENTITY PRIMARY KEY, s text, b bytea, a int[]);
       COPY public.t (id, s, b, a) FROM stdin;
       1\tit's; a\\tb\\\\n\\303\\251\t\\\\x00ff\t{1,2}

@@ -90,6 +90,7 @@ public final class ClusterNode implements AutoCloseable {
     this.directory = directory;
     this.closers = closers;
     this.settings = directory.settings();
+    directory.makePrivate();
     this.config = config.with("port", Integer.toString(settings.address().port()));
     Disk disk = Disk.of(environment.fileSystem(), storeOptions(config), directory.keys());
     Identity identity = new Identity(directory.clusterId(), directory::saveClusterId);

@@ -107,6 +107,11 @@ public final class NodeDirectory {
     return root;
   }
 
+  /// Takes the permissions of other users from a directory that an earlier release created.
+  void makePrivate() {
+    Disk.access(root, () -> OsFileSystem.INSTANCE.makePrivate(root));
+  }
+
   Path state() {
     return root.resolve("state");
   }

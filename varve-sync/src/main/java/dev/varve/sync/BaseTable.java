@@ -245,7 +245,6 @@ record BaseTable(Statements statements, Shape shape) {
   private boolean ownerMayIndex() {
     Entry table = statements.schema().entry(current().id());
     Entry home = statements.schema().entry(table.namespace());
-    return !table.isStrict()
-        || statements.caller().rights().allows(table.grants().owner(), home, Privilege.CREATE);
+    return statements.caller().rights().allows(table.grants().owner(), home, Privilege.CREATE);
   }
 }

@@ -66,7 +66,7 @@ record Publication(Address address, String condition, String meaning) {
     }
   }
 
-  /// Runs `sync_publish`. Without a condition, a table with a column `device` is filtered by it.
+  /// Runs `sync_publish`. Without a condition, the table is filtered by its column `device`.
   static void publish(
       Statements statements,
       FunctionRegistry functions,
@@ -75,7 +75,13 @@ record Publication(Address address, String condition, String meaning) {
       @Nullable String given) {
     new Registry(statements).enrol(user);
     boolean perDevice = table(address, statements.schema()).columnIndex(Shape.DEVICE) >= 0;
-    String condition = given != null ? given : perDevice ? "device::text = $1" : "true";
+    if (given == null && !perDevice) {
+      throw new SqlException(
+              SqlState.INVALID_PARAMETER_VALUE,
+              address.name() + " has no column \"device\", so sync_publish needs a condition")
+          .withHint("Add one such as 'robot = $1', or 'true' to send every row.");
+    }
+    String condition = Objects.requireNonNullElse(given, "device::text = $1");
     var _ = Parser.parseExpression(condition);
     Publication draft = new Publication(address, condition, "");
     String meaning =

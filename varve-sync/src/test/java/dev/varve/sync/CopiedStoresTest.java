@@ -100,7 +100,9 @@ final class CopiedStoresTest {
             "ALTER DEFAULT PRIVILEGES GRANT ALL ON TABLES TO app",
             "ALTER DEFAULT PRIVILEGES GRANT ALL ON SCHEMAS TO app");
       }
-      other.run("CREATE TABLE job (id int PRIMARY KEY)", "SELECT sync_publish('app', 'r1', 'job')");
+      other.run(
+          "CREATE TABLE job (id int PRIMARY KEY)",
+          "SELECT sync_publish('app', 'r1', 'job', 'true')");
       device.syncTo(other, Node.builder("r1").receive("job"));
       for (Node each : List.of(other, device)) {
         assertEquals(

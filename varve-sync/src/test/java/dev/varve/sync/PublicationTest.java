@@ -60,6 +60,12 @@ class PublicationTest {
     }
   }
 
+  @Test
+  void a_table_without_a_column_device_needs_a_condition() {
+    base.run("CREATE TABLE secrets (robot text PRIMARY KEY, token text)");
+    assertFails("needs a condition", () -> base.run("SELECT sync_publish('r1', 'r1', 'secrets')"));
+  }
+
   private void publish(String table, String condition) {
     base.rows("SELECT sync_publish('r1', 'r1', ?, ?)", table, condition);
   }

@@ -202,8 +202,8 @@ final class ClusterCommand {
       @Option(
               names = "--nodes",
               paramLabel = "N",
-              defaultValue = "1",
-              description = "Serve clients only once this many nodes vote. Default: 1.")
+              defaultValue = "3",
+              description = "Serve clients only once this many nodes vote. Default: 3.")
           int nodes) {
     NodeRun.prepareProcess();
     directory().requireNew();
@@ -212,6 +212,10 @@ final class ClusterCommand {
             options.config(path(), NodeOptions.DEFAULT_PORT, console), false, List.of());
     directory().init(settings, key.get(), nodes);
     explainJoining();
+    if (nodes > 1) {
+      console.note(
+          "clients are served once " + nodes + " nodes vote; --nodes 1 accepts a single copy");
+    }
     return start(options, address, List.of(), false, null);
   }
 
@@ -416,6 +420,10 @@ final class ClusterCommand {
                     time == null ? null : RestoreTime.parse(time)));
     console.note("restoring backup " + restored.number() + " as of " + restored.made());
     explainJoining();
+    if (nodes > 1) {
+      console.note(
+          "clients are served once " + nodes + " nodes vote; --nodes 1 accepts a single copy");
+    }
     return start(options, address, List.of(), false, null);
   }
 

@@ -1,6 +1,7 @@
 package dev.varve.cli.server;
 
 import dev.varve.cli.console.JsonLine;
+import dev.varve.fs.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -28,7 +29,9 @@ final class AddressFile implements AutoCloseable {
       addresses.put("lingerMillis", linger.toMillis());
     }
     try {
-      Path file = Files.createDirectories(store.resolve("run")).resolve("server.json");
+      Path file =
+          Files.createDirectories(store.resolve("run"), PrivateFiles.forDirectory(store))
+              .resolve("server.json");
       Files.writeString(file, addresses.end() + "\n");
       channel = FileChannel.open(file, StandardOpenOption.WRITE);
       var _ = channel.lock();

@@ -56,6 +56,15 @@ public final class ServerOptions {
   }
 
   @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description =
+          "A SQL database to create if it is missing. The main one, varve, always exists.")
+  void database(String value) {
+    flags.put("database", value);
+  }
+
+  @Option(
       names = "--socket",
       paramLabel = "FILE",
       description = "A Unix socket for the Redis protocol. Default: none.")

@@ -4,20 +4,12 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.kv.UsageException;
-import dev.varve.sql.load.FileValues;
-import dev.varve.sql.load.Rounding;
-import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.Interval;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.time.Instant;
-import java.time.LocalDate;
-import java.time.LocalDateTime;
-import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +24,7 @@ final class ColumnProfile {
   private static final int SAMPLE_SIZE = 100;
   private static final Pattern VERSION_NAME =
       Pattern.compile("(.*_)?(ver|rev|revision|release|firmware)|.*(?<!con|in|di|re)version");
-  private static final Pattern NANOSECONDS = Pattern.compile(":\\d\\d\\.\\d{6}0*[1-9]");
+
   private static final Set<String> MISSING_NUMBERS = Set.of("NA", "N/A", "n/a", "#N/A");
 
   private static final Pattern NOT_FINITE =
@@ -65,7 +57,6 @@ final class ColumnProfile {
   private boolean nested;
   private boolean hasUnquoted;
   private boolean hasMarked;
-  private boolean warned;
 
   /// `declared` is the column's type if the table exists. `csv` is null for JSON.
   ColumnProfile(
@@ -307,7 +298,7 @@ final class ColumnProfile {
       notes.accept("column " + name + ": read " + first.rewritten);
     }
     if (first.mixesOffsets()) {
-      notes.accept("column " + name + ": times without an offset are read as UTC");
+      notes.accept("column " + name + ": times without an offset are read in the session's zone");
     }
   }
 
@@ -346,7 +337,7 @@ final class ColumnProfile {
   }
 
   /// Converts a value, and rejects one that an exact type would round or cut.
-  @Nullable Object convert(String text, Kind kind) {
+  @Nullable Object convert(String text, Kind kind, ExactValues values) {
     SqlType type = type();
     if (csv != null && (type.isString() ? text.isEmpty() && !csv.isString(kind) : text.isBlank())) {
       return null;
@@ -365,33 +356,9 @@ final class ColumnProfile {
     Object parsed = readings.isEmpty() ? null : parse(readings.getFirst().notation, text, kind);
     parsed = parsed == null && type.isNumeric() ? notFinite(text) : parsed;
     try {
-      Object exact = parsed != null ? parsed : FileValues.parse(text, type);
-      Object stored = Casts.convert(exact, type);
-      if (stored != exact && !type.isFloat() && Values.compare(stored, exact) != 0) {
-        throw new SqlException(
-            SqlState.DATA_EXCEPTION, Values.describe(text) + " does not fit type " + type);
-      }
-      if (declared != null && !warned && losesInformation(text, parsed, stored, type)) {
-        warned = true;
-        notes.accept(
-            "warning: column %s is %s, so %s is stored as %s"
-                .formatted(name, type, Values.describe(text), Values.toText(stored, type)));
-      }
-      return stored;
+      return values.convert(parsed != null ? parsed : text, SqlType.NULL, type);
     } catch (SqlException e) {
       throw new SqlException(e.state(), "column " + name + ": " + e.reason(), e);
     }
-  }
-
-  private static boolean losesInformation(
-      String text, @Nullable Object parsed, Object stored, SqlType type) {
-    return switch (stored) {
-      case Double number ->
-          Rounding.losesDigits(parsed == null ? text.strip() : Values.toText(parsed), number, type);
-      case LocalDate _ -> parsed == null && text.contains(":");
-      case LocalDateTime _ when parsed instanceof Instant -> true;
-      case Temporal _, Interval _ -> parsed == null && NANOSECONDS.matcher(text).find();
-      default -> false;
-    };
   }
 }

@@ -9,10 +9,12 @@ import dev.varve.cli.input.RecordReader;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.function.FileDirectory.Found;
 import dev.varve.sql.function.TableFunction.Field;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.table.FileFormat;
 import dev.varve.sql.table.FileOptions;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.Zone;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -218,6 +220,7 @@ public final class CsvTables implements FileFormat {
               true,
               null,
               false,
+              false,
               Long.MAX_VALUE);
       return new ColumnProfile(name, declared, load, dialect, _ -> {});
     }
@@ -234,6 +237,15 @@ public final class CsvTables implements FileFormat {
 
     @Override
     public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
+      return open(file, wanted, Zone.UTC);
+    }
+
+    @Override
+    public Layout in(Zone zone) {
+      return new InZone(this, zone);
+    }
+
+    Reader open(Found file, int[] wanted, Zone zone) throws IOException {
       List<ColumnProfile> all = List.copyOf(profiles.values());
       List<ColumnProfile> chosen = Arrays.stream(wanted).mapToObj(all::get).toList();
       Input input = new Input(file, settings);
@@ -243,7 +255,24 @@ public final class CsvTables implements FileFormat {
           throw FileFormat.missing(column.name);
         }
       }
-      return new Scan(input, chosen, settings.ignoreErrors());
+      return new Scan(input, chosen, settings.ignoreErrors(), new ExactValues(zone, false));
+    }
+  }
+
+  private record InZone(Columns layout, Zone zone) implements Layout {
+    @Override
+    public List<Field> columns() {
+      return layout.columns();
+    }
+
+    @Override
+    public double estimatedRows() {
+      return layout.estimatedRows();
+    }
+
+    @Override
+    public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
+      return layout.open(file, wanted, zone);
     }
   }
 
@@ -252,9 +281,11 @@ public final class CsvTables implements FileFormat {
     private final List<ColumnProfile> columns;
     private final int[] positions;
     private final boolean ignoreErrors;
+    private final ExactValues exact;
     private final @Nullable Object[] values;
 
-    Scan(Input input, List<ColumnProfile> columns, boolean ignoreErrors) {
+    Scan(Input input, List<ColumnProfile> columns, boolean ignoreErrors, ExactValues exact) {
+      this.exact = exact;
       this.input = input;
       this.columns = columns;
       this.ignoreErrors = ignoreErrors;
@@ -273,7 +304,7 @@ public final class CsvTables implements FileFormat {
                     ? null
                     : columns
                         .get(i)
-                        .convert(requireNonNull(row.values().get(at)), row.kinds().get(at));
+                        .convert(requireNonNull(row.values().get(at)), row.kinds().get(at), exact);
           }
           return values;
         } catch (SqlException e) {

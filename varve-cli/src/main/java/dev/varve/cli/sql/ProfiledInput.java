@@ -6,6 +6,7 @@ import dev.varve.cli.input.RecordReader;
 import dev.varve.cli.sql.SpooledRow.Field;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class ProfiledInput {
   private final TableLoad.Settings settings;
   private final @Nullable CsvDialect csv;
   private final Consumer<String> notes;
+  private final ExactValues exact;
   private boolean keepsEmptyRows;
 
   /// `layout` is null for JSON.
@@ -31,7 +33,9 @@ final class ProfiledInput {
       TableLoader loader,
       TableLoad.Settings settings,
       @Nullable CsvLayout layout,
+      ExactValues exact,
       Consumer<String> notes) {
+    this.exact = exact;
     this.loader = loader;
     this.settings = settings;
     this.csv = layout == null ? null : new CsvDialect(layout);
@@ -186,7 +190,7 @@ final class ProfiledInput {
       values[field.column()] =
           field.text() == null
               ? null
-              : columns.get(field.column()).convert(field.text(), field.kind());
+              : columns.get(field.column()).convert(field.text(), field.kind(), exact);
     }
     return values;
   }

@@ -149,7 +149,7 @@ public final class ScriptRunner implements AutoCloseable {
       throw new SqlException(SqlState.QUERY_CANCELED, "the statement was cancelled");
     }
     display.startClock();
-    Command command = Command.parse(sql);
+    Command command = session.parse(sql);
     try {
       if (command.statement() instanceof Statement.Copy copy && copy.in()) {
         done(

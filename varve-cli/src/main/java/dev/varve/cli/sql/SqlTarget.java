@@ -10,6 +10,7 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.TypeContext;
 import dev.varve.sql.wire.CopyStreams;
 import java.io.IOException;
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The session in which the `sql` command runs statements.
 public interface SqlTarget extends AutoCloseable {
+  /// Parses a statement. A syntax error aborts the transaction, like any other.
+  Command parse(String sql);
+
   /// Runs a statement without parameters.
   SqlResult execute(Command command);
 
@@ -28,10 +32,8 @@ public interface SqlTarget extends AutoCloseable {
   /// It reads `in` to its end, and a failure changes nothing. Pass null for `COPY TO`.
   long copy(String sql, @Nullable InputStream in, OutputStream out) throws IOException;
 
-  /// Removes and returns the notices of the last statement. A server sends none.
-  default List<Notice> takeNotices() {
-    return List.of();
-  }
+  /// Removes and returns the notices of the last statement.
+  List<Notice> takeNotices();
 
   /// Cancels the running statement. Any thread may call this.
   void cancel();
@@ -50,6 +52,16 @@ public interface SqlTarget extends AutoCloseable {
 
   /// A session in this process.
   record Local(Database database, Session session) implements SqlTarget {
+    @Override
+    public Command parse(String sql) {
+      try {
+        return Command.parse(sql);
+      } catch (SqlException e) {
+        session.noteError();
+        throw e;
+      }
+    }
+
     @Override
     public SqlResult execute(Command command) {
       return session.execute(command, new Object[0], new Cancellation(0), null);
@@ -99,6 +111,23 @@ public interface SqlTarget extends AutoCloseable {
 
   /// A session on a server.
   record Remote(RemoteSql session) implements SqlTarget {
+    @Override
+    public Command parse(String sql) {
+      try {
+        return Command.parse(sql);
+      } catch (SqlException e) {
+        if (session.inTransaction()) {
+          session.execute(sql).close();
+        }
+        throw e;
+      }
+    }
+
+    @Override
+    public List<Notice> takeNotices() {
+      return session.takeNotices();
+    }
+
     @Override
     public SqlResult execute(Command command) {
       return session.execute(command.sql());

@@ -11,6 +11,7 @@ import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.server.sql.FileLoader.Listener;
 import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.type.SqlException;
@@ -43,6 +44,7 @@ public final class TableLoad {
       boolean strict,
       @Nullable Boolean resume,
       boolean vectors,
+      boolean round,
       long limit) {
     /// Returns the table for a file that does not name its own.
     public String tableFor(InputFile input) {
@@ -82,7 +84,10 @@ public final class TableLoad {
   public Loaded run(Destination destination, String table, LoadSource source) throws IOException {
     try (SpillFile spool = destination.store().createSpillFile()) {
       TableLoader loader = new TableLoader(destination.session(), table).limit(settings.limit());
-      ProfiledInput input = new ProfiledInput(loader, settings, source.records().layout(), notes);
+      ExactValues exact =
+          new ExactValues(destination.session().settings().zone(), settings.round());
+      ProfiledInput input =
+          new ProfiledInput(loader, settings, source.records().layout(), exact, notes);
       if (!profile(source, input, spool)) {
         return new Loaded(loader.table(), 0, rejected, false);
       }

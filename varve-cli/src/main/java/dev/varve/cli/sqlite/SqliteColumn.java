@@ -2,13 +2,12 @@ package dev.varve.cli.sqlite;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.load.FileValues;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
-import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -184,24 +183,7 @@ final class SqliteColumn {
     if (given instanceof String text) {
       return convertText(text, type);
     }
-    if (type.equals(SqlType.BOOLEAN) && given instanceof Long bit && (bit == 0 || bit == 1)) {
-      return bit == 1;
-    }
-    Object stored = FileValues.convert(given, type);
-    if (given instanceof Double real
-        && type.isNumeric()
-        && !type.isFloat()
-        && Double.isFinite(real)
-        && Values.compare(stored, BigDecimal.valueOf(real)) != 0) {
-      throw doesNotFit(real, type);
-    }
-    if (given instanceof Long integer
-        && type.isFloat()
-        && stored instanceof Number number
-        && new BigDecimal(number.doubleValue()).compareTo(BigDecimal.valueOf(integer)) != 0) {
-      throw doesNotFit(integer, type);
-    }
-    return stored;
+    return ExactValues.IN_UTC.convert(given, SqlType.NULL, type);
   }
 
   private static Object convertText(String text, SqlType type) {

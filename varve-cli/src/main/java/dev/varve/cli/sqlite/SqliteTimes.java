@@ -1,10 +1,11 @@
 package dev.varve.cli.sqlite;
 
-import dev.varve.sql.load.FileValues;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.time.TimeTzType;
+import dev.varve.sql.type.time.Zone;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -60,23 +61,25 @@ final class SqliteTimes {
           default -> null;
         };
     return widest == null
-        || Values.compare(Casts.convert(FileValues.parse(text, type), widest), parse(text, widest))
-            == 0;
+        || Values.compare(Casts.convert(read(text, type), widest), parse(text, widest)) == 0;
   }
 
-  /// Reads text as [FileValues#parse] does. That rejects any `timetz`, whose zone can depend on the
+  private static Object read(String text, SqlType type) {
+    return new ExactValues(Zone.UTC, true).convert(text, SqlType.NULL, type.unconstrained());
+  }
+
+  /// Reads text as [ExactValues] does. That rejects any `timetz`, whose zone can depend on the
   /// clock; a fixed offset does not.
   static Object parse(String text, SqlType type) {
     return type.unconstrained().equals(TimeTzType.TYPE) && TIME_ALONE.matcher(text).matches()
         ? Casts.convert(text, TimeTzType.TYPE)
-        : FileValues.parse(text, type);
+        : read(text, type);
   }
 
   /// Returns whether a timestamp is written in another zone than UTC.
   static boolean isShifted(String text) {
     return !PLAIN.matcher(text).matches()
-        && Values.compare(
-                FileValues.parse(text, SqlType.TIMESTAMP), Casts.convert(text, SqlType.TIMESTAMP))
+        && Values.compare(read(text, SqlType.TIMESTAMP), Casts.convert(text, SqlType.TIMESTAMP))
             != 0;
   }
 }

@@ -51,9 +51,7 @@ final class FileLoad {
       if (option.inherited() || ALWAYS.contains(name)) {
         continue;
       }
-      if (name.equals("--round") && format != LoadFormat.PARQUET) {
-        throw new UsageException("--round needs a Parquet file");
-      }
+
       if (name.equals("--compact")) {
         if (format.isRecording()) {
           continue;
@@ -86,7 +84,7 @@ final class FileLoad {
     Rejections rejections = new Rejections(listener, settings.strict());
     return List.of(
         source == null
-            ? ParquetLoad.run(input, destination, settings, options.round, listener)
+            ? ParquetLoad.run(input, destination, settings, listener)
             : new TableLoad(settings, listener, rejections).run(destination, table, source));
   }
 }

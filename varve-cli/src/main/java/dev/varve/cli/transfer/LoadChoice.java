@@ -76,8 +76,7 @@ final class LoadChoice {
   @Option(
       names = "--round",
       description =
-          "For Parquet: drop nanoseconds and round numbers to their columns' types, instead of"
-              + " rejecting the row.")
+          "Round nanoseconds and numbers to their columns' types, instead of rejecting the row.")
   boolean round;
 
   @Option(

@@ -2,6 +2,7 @@ package dev.varve.cli.transfer;
 
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.PendingFile;
+import dev.varve.fs.PrivateFiles;
 import dev.varve.kv.UsageException;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Set;
 
 /// Creates a file that appears only when it is complete and synced.
 final class NewFile {
@@ -40,9 +42,11 @@ final class NewFile {
       try (FileChannel channel =
               FileChannel.open(
                   part,
-                  StandardOpenOption.CREATE,
-                  StandardOpenOption.TRUNCATE_EXISTING,
-                  StandardOpenOption.WRITE);
+                  Set.of(
+                      StandardOpenOption.CREATE,
+                      StandardOpenOption.TRUNCATE_EXISTING,
+                      StandardOpenOption.WRITE),
+                  PrivateFiles.forFile(part));
           OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel), 1 << 18)) {
         report = content.writeTo(out);
         out.flush();

@@ -23,14 +23,13 @@ final class ParquetLoad {
       InputFile input,
       Destination destination,
       TableLoad.Settings settings,
-      boolean round,
       FileLoader.Listener listener)
       throws IOException {
     ParquetImport load =
         ParquetImport.of(input.path())
             .key(settings.keys().toArray(String[]::new))
             .engine(settings.engine())
-            .round(round)
+            .round(settings.round())
             .limit(settings.limit())
             .listener(new Messages(listener, new Rejections(listener, settings.strict())));
     if (settings.resume() != null) {

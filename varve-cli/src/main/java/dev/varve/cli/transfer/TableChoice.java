@@ -120,6 +120,7 @@ final class TableChoice {
         given.matchedOptionValue("--strict", false),
         resume,
         !Boolean.FALSE.equals(vectors),
+        given.matchedOptionValue("--round", false),
         limit);
   }
 

@@ -161,7 +161,9 @@ final class ObjectStorageTest {
 
   @Test
   void a_cluster_is_restored_to_a_time() throws Exception {
-    start("log", "-d old cluster init --peer-port " + FreePorts.next() + schedule("cluster"));
+    start(
+        "log",
+        "-d old cluster init --nodes 1 --peer-port " + FreePorts.next() + schedule("cluster"));
     sql("CREATE TABLE t (v text PRIMARY KEY)", "exit 0");
     expect(0, "", "--server 127.0.0.1:" + port + " cluster rebalance --shards 2");
     sql("ALTER TABLE t DISTRIBUTE BY (v)", "exit 0");

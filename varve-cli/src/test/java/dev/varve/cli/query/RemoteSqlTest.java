@@ -72,6 +72,8 @@ final class RemoteSqlTest {
                 "SET timezone = 'Asia/Tokyo'; SET DateStyle = German; SELECT to_timestamp(0),"
                     + " ARRAY[to_timestamp(0)], date 'infinity', 'NaN'::numeric"),
             List.of("SELECT 1;\nSELECT missing FROM t"),
+            List.of("DROP TABLE IF EXISTS absent; DO $$BEGIN RAISE WARNING 'low'; END$$"),
+            List.of("--continue", "BEGIN; DELETE FROM t; SELECT 1 / 0; COMMIT; TABLE t"),
             List.of("BEGIN; DELETE FROM t"),
             List.of("SELECT count(*) FROM t"))) {
       String[] words = arguments.toArray(String[]::new);

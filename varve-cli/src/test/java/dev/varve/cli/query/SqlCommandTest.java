@@ -104,7 +104,7 @@ Code;Unit Price;Day;Phone;Big;Ok
   @Test
   void load_rejects_rows_that_do_not_fit_the_table() {
     expect(1, "line 3 rejected: duplicate key", load("csv", "ID,n\n1,1\n1,2\n", "--key", "id"));
-    expect(1, "'2.5' does not fit type bigint", load("csv", "n,id\n2.5,2\n3,3\n"));
+    expect(1, "2.5 does not fit type bigint", load("csv", "n,id\n2.5,2\n3,3\n"));
     expect(2, "no column \"x\"", load("csv", "id,x\n4,4\n"));
     assertEquals("{'id':1,'n':1}\n{'id':3,'n':3}", json("SELECT * FROM t"));
     assertEquals(

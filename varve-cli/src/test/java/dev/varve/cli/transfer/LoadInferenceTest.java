@@ -78,14 +78,18 @@ final class LoadInferenceTest {
   }
 
   @Test
-  void an_existing_column_that_loses_digits_is_reported() {
+  void an_existing_column_rejects_what_it_would_change() {
     db.sql("CREATE TABLE t (r real, d double precision, at timestamp, clock time)");
     Ran exact = db.csv("r,d\n0.1,0.30000000000000004\n16777216,1e+300\n");
     assertFalse(exact.err().contains("warning"), exact::toString);
-    expect(0, "'16777217' is stored as 1.6777216e+07", db.csv("r\n16777217\n"));
-    expect(0, "is stored as 9.007199254740992e+15", db.csv("d\n9007199254740993\n"));
-    expect(0, "is stored as 10:00:00.123457", db.csv("clock\n10:00:00.123456789\n"));
-    expect(0, "is stored as 2026-01-02 08:00:00", db.csv("at\n2026-01-02T10:00:00+02:00\n"));
+    expect(1, "16777217 does not fit type real", db.csv("r\n16777217\n"));
+    expect(1, "does not fit type double precision", db.csv("d\n9007199254740993\n"));
+    expect(1, "does not fit type time", db.csv("clock\n10:00:00.123456789\n"));
+    expect(0, "loaded 1 row", db.csv("r\n16777217\n", "--round"));
+    db.sql("ALTER DATABASE varve SET timezone = 'Asia/Tokyo'");
+    expect(0, "loaded 1 row", db.csv("at\n2026-01-02T10:00:00+02:00\n"));
+    assertTrue(
+        db.sql("SELECT at::text FROM t WHERE at IS NOT NULL").contains("2026-01-02 17:00:00"));
   }
 
   @Test

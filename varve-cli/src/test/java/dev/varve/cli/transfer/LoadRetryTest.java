@@ -122,7 +122,7 @@ final class LoadRetryTest {
     expect(0, "loaded 3 rows", db.run("load", file, "--table=t", "--round", "--resume"));
     assertEquals("{'n':3}", db.sql("SELECT count(*) AS n FROM t"));
     db.sql("CREATE TABLE flags (column1 boolean, column2 real)");
-    expect(0, "2 is stored as true", db.run("load", file, "--table=flags"));
+    expect(1, "loaded 1 row into table flags, rejected 2", db.run("load", file, "--table=flags"));
   }
 
   @Test

@@ -85,6 +85,5 @@ final class ParquetCommandsTest {
     expect(0, "exported", "export", file, "--table", "parts");
     expect(2, "give --table", "load", file, "-k", "t");
     expect(2, "--skip does not apply", "load", file, "--table", "t", "--skip", "1");
-    expect(2, "needs a Parquet file", "load", "-", "--format=csv", "--table", "t", "--round");
   }
 }

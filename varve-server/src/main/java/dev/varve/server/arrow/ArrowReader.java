@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.copy.CopyReader;
 import dev.varve.sql.copy.CopyRows;
 import dev.varve.sql.copy.CopySource;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Names;
@@ -146,12 +147,14 @@ public final class ArrowReader implements CopyRows {
     for (int i = 0; i < vectors.length; i++) {
       fields.add(new InputField(schema.fields(i), 0, allFields));
     }
+    ExactValues exact = new ExactValues(context.zone(), source.rounds());
+    allFields.forEach(field -> field.exact = exact);
     positions =
         match(
             source.columns().stream().map(Column::name).toList(),
             fields.stream().map(field -> field.name).toList());
     for (int i = 0; i < vectors.length; i++) {
-      loaders.add(new ColumnLoader(fields.get(positions[i]), source.columns().get(i), context));
+      loaders.add(new ColumnLoader(fields.get(positions[i]), source.columns().get(i), exact));
       binary.set(
           positions[i],
           fields.get(positions[i]).type.kind() == SqlType.Kind.BYTES

@@ -3,6 +3,7 @@ package dev.varve.server.arrow;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
 import dev.varve.sql.type.ColumnVector;
@@ -12,7 +13,7 @@ import dev.varve.sql.type.Point;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.TypeContext;
+import dev.varve.sql.type.time.DateTimes;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.StringJoiner;
@@ -44,17 +45,13 @@ final class ColumnLoader {
 
   private final SqlType from;
   private final SqlType to;
-  private final TypeContext context;
+  private final ExactValues exact;
   private final Conversion conversion;
 
-  ColumnLoader(InputField field, Column column, TypeContext context) {
+  ColumnLoader(InputField field, Column column, ExactValues exact) {
     from = field.type;
     to = column.type().base();
-    // The session's zone must not move a time that has none.
-    this.context =
-        from.isDateTime() || (from.isArray() && from.element().isDateTime())
-            ? TypeContext.DEFAULT
-            : context;
+    this.exact = exact;
     conversion = field.codes == null ? choose(field) : Conversion.CAST;
     // The cast would take seconds or nanoseconds for microseconds.
     boolean lacksUnit = from.isInteger() && to.isDateTime();
@@ -122,8 +119,20 @@ final class ColumnLoader {
               ? 0
               : conversion == Conversion.INTEGER
                   ? Casts.checkRange(array.integer(row), to)
-                  : conversion == Conversion.TIMESTAMP ? array.timestamp(row) : array.nanos(row);
+                  : conversion == Conversion.TIMESTAMP
+                      ? inColumnsZone(array.timestamp(row))
+                      : array.nanos(row);
     }
+  }
+
+  private long inColumnsZone(long micros) {
+    if (from.kind() == to.kind() || !DateTimes.isFinite(micros)) {
+      return micros;
+    }
+    return DateTimes.checked(
+        to.kind() == SqlType.Kind.TIMESTAMPTZ
+            ? exact.zone().toInstant(micros)
+            : exact.zone().toLocal(micros));
   }
 
   private void copyFloats(InputArray array, int start, int count, ColumnVector vector) {
@@ -131,7 +140,8 @@ final class ColumnLoader {
     for (int i = 0; i < count; i++) {
       double value = vector.nulls[i] ? 0 : array.real(start + i);
       vector.doubles[i] = narrows ? (float) value : value;
-      if (Double.isInfinite(vector.doubles[i]) && !Double.isInfinite(value)) {
+      if ((Double.isInfinite(vector.doubles[i]) && !Double.isInfinite(value))
+          || (vector.doubles[i] == 0 && value != 0 && !exact.rounds())) {
         row = start + i;
         throw Casts.outOfRange(to);
       }
@@ -161,12 +171,8 @@ final class ColumnLoader {
     }
     return value == null
         ? null
-        : Casts.convert(
-            value,
-            conversion == Conversion.CAST && !from.isString() ? from : SqlType.NULL,
-            to,
-            false,
-            context);
+        : exact.convert(
+            value, conversion == Conversion.CAST && !from.isString() ? from : SqlType.NULL, to);
   }
 
   private static String json(InputArray array, int at, LongConsumer memory) {

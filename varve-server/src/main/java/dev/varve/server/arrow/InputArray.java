@@ -83,7 +83,7 @@ record InputArray(
 
   private long micros(int row) {
     return field.unit == 1
-        ? Math.floorDiv(integer(row), 1000)
+        ? field.exact.micros(integer(row))
         : scaled(integer(row), field.unit / 1000);
   }
 
@@ -172,9 +172,7 @@ record InputArray(
       case 8 -> Interval.of(0, values.getInt(at), 1000L * values.getInt(at + 4));
       default ->
           Interval.of(
-              values.getInt(at),
-              values.getInt(at + 4),
-              Math.floorDiv(values.getLong(at + 8), 1000));
+              values.getInt(at), values.getInt(at + 4), field.exact.micros(values.getLong(at + 8)));
     };
   }
 

@@ -4,6 +4,7 @@ import static dev.varve.server.arrow.IpcInput.require;
 import static dev.varve.server.arrow.IpcInput.unsupported;
 
 import com.google.flatbuffers.Table;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlType;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /// A field of a client's schema, checked and with the SQL type of its values.
 final class InputField {
+  /// Decides what becomes of nanoseconds. The reader sets it before the first value.
+  ExactValues exact = ExactValues.IN_UTC;
+
   /// Fields can share their children, so a short schema can describe very many.
   private static final int FIELDS_MAX = 10_000;
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.server.reply.Reply;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlException;
@@ -28,6 +29,7 @@ public final class RemoteSql implements AutoCloseable {
   private final Requests requests;
   private final long id;
   private boolean inTransaction;
+  private boolean mayHaveNotices;
   private Settings formats = new Settings();
 
   /// Connects and logs in, as [RemoteStore#over] does. [#cancel] opens a second connection.
@@ -49,6 +51,7 @@ public final class RemoteSql implements AutoCloseable {
   }
 
   Reply send(Object... words) {
+    mayHaveNotices = true;
     return checked(requests.send(words));
   }
 
@@ -57,18 +60,48 @@ public final class RemoteSql implements AutoCloseable {
     if (reply instanceof Reply.Failure(String text) && text.startsWith("SQLERR ")) {
       String[] parts = new String(text.getBytes(ISO_8859_1), UTF_8).split(" ", 5);
       inTransaction = parts[3].equals("1");
-      SqlState state =
-          Stream.of(SqlState.values())
-              .filter(each -> each.code().equals(parts[1]))
-              .findFirst()
-              .orElse(SqlState.INTERNAL_ERROR);
-      throw new SqlException(state, parts[4]).at(Integer.parseInt(parts[2]));
+      throw new SqlException(state(parts[1], SqlState.INTERNAL_ERROR), parts[4])
+          .withCode(parts[1])
+          .at(Integer.parseInt(parts[2]));
     }
     return Requests.succeeded(reply);
   }
 
+  private static SqlState state(String code, SqlState otherwise) {
+    return Stream.of(SqlState.values())
+        .filter(each -> each.code().equals(code))
+        .findFirst()
+        .orElse(otherwise);
+  }
+
+  /// Removes and returns the notices of the last statement.
+  public List<Notice> takeNotices() {
+    if (!mayHaveNotices) {
+      return List.of();
+    }
+    mayHaveNotices = false;
+    // A session that has ended has none, and its statement has reported the reason.
+    Reply reply = requests.send("SQL", "NOTICES");
+    return reply instanceof Reply.Failure
+        ? List.of()
+        : Requests.items(reply).stream().map(RemoteSql::notice).toList();
+  }
+
+  private static Notice notice(Reply reply) {
+    List<String> parts = Requests.items(reply).stream().map(Requests::text).toList();
+    return new Notice(
+        Notice.Level.valueOf(parts.get(0)),
+        state(parts.get(1), SqlState.WARNING),
+        parts.get(2),
+        null,
+        null,
+        parts.get(1));
+  }
+
   private List<Reply> call(Object... words) {
+    boolean earlier = mayHaveNotices;
     List<Reply> page = Requests.items(send(words));
+    mayHaveNotices = earlier || page.size() > 6;
     inTransaction = Requests.number(page.get(4)) == 1;
     formats = new Settings();
     List<Reply> changed = page.size() > 5 ? Requests.items(page.get(5)) : List.of();

@@ -76,7 +76,8 @@ public enum Setting {
   RESERVED_CLIENTS(Kind.LENGTH, "3"),
   TCP_KEEPALIVE(Kind.DURATION, "60"),
   TLS_CLIENT_CA(Kind.TEXT, ""),
-  TLS_AUTH_CLIENTS(Kind.BOOLEAN, "false");
+  TLS_AUTH_CLIENTS(Kind.BOOLEAN, "false"),
+  DATABASE(Kind.TEXT, "");
 
   /// The classes of keyspace events that `A` stands for. JSON commands have the class of modules,
   /// `d`.

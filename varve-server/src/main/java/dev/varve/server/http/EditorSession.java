@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL session of a browser tab. Each statement outside a transaction commits on its own, and a
-/// failed one leaves the transaction open, as in an embedded session.
+/// The SQL session of a browser tab. Each statement outside a transaction commits on its own, and
+/// an error aborts the transaction.
 ///
 /// @threads safe; [#run] and [#next] block
 final class EditorSession implements Leases.Resource {
@@ -243,6 +243,7 @@ final class EditorSession implements Leases.Resource {
 
     void fail(Throwable cause) {
       closeResult();
+      sql.fail();
       SqlException e = Failures.translate(cause);
       if (e.state() == SqlState.INTERNAL_ERROR) {
         LOG.log(System.Logger.Level.ERROR, "A statement failed unexpectedly", e);

@@ -25,6 +25,12 @@ final class SqlCommands {
     table.add(
         "sql|next", 2, "no_multi", "Returns the next rows of that result.", SqlCommands::perform);
     table.add(
+        "sql|notices",
+        2,
+        "no_multi",
+        "Returns the notices and warnings of the last statements.",
+        SqlCommands::perform);
+    table.add(
         "sql|id",
         2,
         "",

@@ -12,6 +12,7 @@ import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -30,14 +31,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The SQL session of a Redis connection. A failed statement leaves the transaction open, as it
-/// does in an embedded session.
+/// The SQL session of a Redis connection. An error aborts the transaction.
 ///
 /// A reply is an array: the columns as pairs of name and type, up to 1,000 rows of text, the number
-/// of changed rows, whether more rows follow, and whether a transaction is open. An error is
-/// `SQLERR state position transaction message`.
+/// of changed rows, whether more rows follow, and whether a transaction is open. The changed
+/// formats and `1` follow if notices are waiting. An error is `SQLERR state position transaction
+/// message`.
 ///
 /// @threads safe; [#perform] blocks
 public final class ScriptSession implements AutoCloseable {
@@ -49,6 +51,7 @@ public final class ScriptSession implements AutoCloseable {
           SettingTable.INTERVAL_STYLE,
           SettingTable.EXTRA_FLOAT_DIGITS);
 
+  private static final int NOTICES_MAX = 1000;
   private static final int PAGE_ROWS = 1000;
   private static final int PAGE_BYTES = 128 << 10;
 
@@ -71,6 +74,9 @@ public final class ScriptSession implements AutoCloseable {
 
   private @Nullable SqlResult result;
   private int offset;
+
+  /// The notices of the last script that the client has not fetched.
+  private final List<Notice> notices = new ArrayList<>();
 
   /// Whether the result belongs to a change, whose rows were checked before it took effect.
   private boolean checked;
@@ -100,8 +106,7 @@ public final class ScriptSession implements AutoCloseable {
       return forward(words);
     }
     String name = text(words.getFirst()).toLowerCase(Locale.ROOT);
-    SessionState state =
-        name.equals("next") || name.equals("poll") || !service.forwards() ? null : state();
+    SessionState state = name.matches("next|notices|poll") || !service.forwards() ? null : state();
     if (state != null && !name.equals("run") && move(state)) {
       return forward(words);
     }
@@ -115,6 +120,7 @@ public final class ScriptSession implements AutoCloseable {
     return switch (name) {
       case "run" -> run(words.get(1));
       case "next" -> next();
+      case "notices" -> takeNotices();
       case "upload" ->
           files.append(words.size() > 2 ? text(words.get(2)) : "", words.size() > 2, words.get(1));
       case "load" -> files.load(words.stream().skip(1).map(ScriptSession::text).toList());
@@ -187,6 +193,7 @@ public final class ScriptSession implements AutoCloseable {
   synchronized Reply withClient(Function<SqlClient, Reply> action) {
     closeResult();
     offset = 0;
+    notices.clear();
     return reply(
         open -> {
           open.checkReturnedRows(_ -> {});
@@ -203,6 +210,7 @@ public final class ScriptSession implements AutoCloseable {
     return reply(
         open -> {
           closeResult();
+          notices.clear();
           String text = open.standard(Utf8.decode(script, 0, script.length));
           offset = 0;
           if (Splitter.isSingle(text)) {
@@ -220,11 +228,31 @@ public final class ScriptSession implements AutoCloseable {
 
   private void execute(SqlClient open, String sql, boolean last) {
     closeResult();
+    keepNotices(open);
     Command command = open.prepare(sql);
     checked = command.target().statement().changesRows();
     open.checkReturnedRows(last ? this::admit : _ -> {});
     open.start();
     result = open.execute(command, new Object[0]);
+  }
+
+  private void keepNotices(SqlClient open) {
+    open.takeNotices().stream().limit(NOTICES_MAX - notices.size()).forEach(notices::add);
+  }
+
+  /// Returns the level, SQLSTATE and message of each notice.
+  private synchronized Reply takeNotices() {
+    List<Reply> taken =
+        notices.stream()
+            .map(
+                each ->
+                    Reply.array(
+                        Stream.of(each.level().name(), each.code(), each.message())
+                            .map(text -> Reply.bulk(text.getBytes(UTF_8)))
+                            .toList()))
+            .toList();
+    notices.clear();
+    return Reply.array(taken);
   }
 
   /// Throws unless a row can be sent.
@@ -269,6 +297,7 @@ public final class ScriptSession implements AutoCloseable {
         return action.apply(open);
       } finally {
         try {
+          keepNotices(open);
           open.confirm();
         } finally {
           principal.charge(-charged);
@@ -279,6 +308,9 @@ public final class ScriptSession implements AutoCloseable {
       closeResult();
       SqlException error = Failures.translate(e);
       needsLeader = open != null && open.needsLeader(error);
+      if (open != null && !(needsLeader && service.forwards())) {
+        open.fail();
+      }
       // A broken session stays, so that the rest of its transaction fails too.
       return failure(
           error,
@@ -345,8 +377,12 @@ public final class ScriptSession implements AutoCloseable {
         formats.add(Reply.bulk(settings.show(setting).getBytes(UTF_8)));
       }
     }
-    if (!formats.isEmpty()) {
+    keepNotices(open);
+    if (!formats.isEmpty() || !notices.isEmpty()) {
       page.add(Reply.array(formats));
+    }
+    if (!notices.isEmpty()) {
+      page.add(Reply.ONE);
     }
     return Reply.array(page);
   }

@@ -175,7 +175,10 @@ public final class SqlService implements AutoCloseable {
   private synchronized void refresh() {
     try {
       closeStale();
-      if (tables == null && !closed && isLeader() && store.layers().contains(Storage.LAYER)) {
+      if (tables == null
+          && !closed
+          && isLeader()
+          && (!namedDatabase().isEmpty() || store.layers().contains(Storage.LAYER))) {
         var _ = tables();
       }
       if (tables != null && tables.copy() != null) {
@@ -188,6 +191,10 @@ public final class SqlService implements AutoCloseable {
         LOG.log(System.Logger.Level.WARNING, "Cannot open the SQL tables", e);
       }
     }
+  }
+
+  private String namedDatabase() {
+    return admin.config().text(Setting.DATABASE);
   }
 
   private void closeStale() {
@@ -227,6 +234,9 @@ public final class SqlService implements AutoCloseable {
               null);
       tables.database().restrictFiles(files);
       admin.attach(tables.database());
+      if (!namedDatabase().isEmpty()) {
+        tables.database().createIfMissing(namedDatabase());
+      }
     }
     if (tables.copy() != null) {
       throw notLeader();

@@ -140,16 +140,18 @@ final class RunbookTest {
     run(a, "BEGIN; UPDATE wallets SET v = 'a1' WHERE id = 1");
     run(b, "BEGIN; UPDATE wallets SET v = 'b2' WHERE id = 2");
     var waiting = later(a, "UPDATE wallets SET v = 'a2' WHERE id = 2");
-    assertHas("idle in transaction", follow("Lock waits", "'a2'", "blocked by", "'b2'"));
+    assertHas(
+        "idle in transaction", follow("Lock waits", "SET v = $1 WHERE id = $2", "blocked by"));
     assertTrue(
         metric("varve_sql_lock_wait_oldest_seconds") >= 0.04
             && metric("varve_sql_transaction_oldest_seconds") >= 0.04);
     assertEquals("40P01", state(b, "UPDATE wallets SET v = 'b1' WHERE id = 1"));
-    assertEquals("varve,1", follow("Deadlocks", "'a2'", "'b1'"));
+    assertEquals("varve,1", follow("Deadlocks", "SET v = $1 WHERE id = $2"));
     assertEquals("1", waiting.join());
     assertEquals(0, metric("varve_sql_lock_waiters"));
     assertEquals("55P03", state(admin, "SET lock_timeout = 1; DELETE FROM wallets"));
     log.await("[lock_timeout]", "DELETE");
+    assertFalse(log.has("'a2'") || log.has("'b1'") || log.has("'b2'"), log.lines::toString);
   }
 
   @Test
@@ -184,7 +186,7 @@ final class RunbookTest {
     assertTrue(log.has("[statement]", "CREATE ROLE r"));
     assertFalse(log.has("hidden") || log.has("[statement]", "SELECT"));
     assertEquals("57014", state(admin, "SET statement_timeout = 10; SELECT pg_sleep(100)"));
-    log.await("[statement_timeout]", "pg_sleep(100)");
+    log.await("[statement_timeout]", "pg_sleep($1)");
   }
 
   @Test
