@@ -40,23 +40,16 @@ class Connection(psycopg.Connection[Any]):
     #: The database's address for SQLAlchemy, as ``DataFrame.to_sql`` needs it.
     url: str
 
-    def append(
-        self, table: str | tuple[str, str], data: object, *, round: bool | None = None
-    ) -> int:
+    def append(self, table: str | tuple[str, str], data: object, *, round: bool = False) -> int:
         """Insert all rows or none in the current transaction, and return their number.
 
         ``table`` is an exact name, or a schema and a name, and is created if it is missing.
         ``data`` is a dict of columns, a NumPy array that is structured or has two dimensions, a
         DataFrame, or any Arrow stream. Unless ``round`` is set, a value that its column would round
-        is an error. Only a float may become the nearest ``real``. pyarrow's own data is rounded by
-        default to the columns of an existing table, as in ``COPY``.
+        is an error. Only a float may become the nearest ``real``.
         """
         target = sql.Identifier(*([table] if isinstance(table, str) else table)).as_string(self)
         types = _tables.column_types(self, target)
-        if round is None:
-            round = bool(types) and isinstance(
-                data, pa.Table | pa.RecordBatch | pa.RecordBatchReader
-            )
         reader, named = _inputs.to_batches(data, types)
         names = reader.schema.names
         batches: Iterable[pa.RecordBatch] = reader
@@ -67,13 +60,10 @@ class Connection(psycopg.Connection[Any]):
                 first = next(iter(reader), pa.record_batch(empty, schema=reader.schema))
                 batches = chain([first], reader)
                 _tables.create(self, target, first)
-                types = _tables.column_types(self, target)
-            if not round:
-                targets = [types.get(name, "") for name in (names if named else types)]
-                batches = (_tables.require_exact(batch, targets) for batch in batches)
             if named:
                 target += f" ({sql.SQL(', ').join(map(sql.Identifier, names)).as_string(self)})"
-            return _copy.write(stack.enter_context(self.cursor()), target, reader.schema, batches)
+            cursor = stack.enter_context(self.cursor())
+            return _copy.write(cursor, target, reader.schema, batches, round=round)
 
     @contextmanager
     def batches(

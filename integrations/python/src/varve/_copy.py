@@ -51,10 +51,15 @@ class _Receiver:
 
 
 def write(
-    cursor: psycopg.Cursor[Any], target: str, schema: pa.Schema, batches: Iterable[pa.RecordBatch]
+    cursor: psycopg.Cursor[Any],
+    target: str,
+    schema: pa.Schema,
+    batches: Iterable[pa.RecordBatch],
+    *,
+    round: bool,
 ) -> int:
     """Copy to ``target``, the SQL text of a table and its columns, and return the row count."""
-    with cursor.copy(f"COPY {target} FROM STDIN (FORMAT arrow)") as copy:
+    with cursor.copy(f"COPY {target} FROM STDIN (FORMAT arrow, ROUND {round})") as copy:
         # Without any write, psycopg would add the header and trailer of the binary format.
         copy.write(b"")
         writer = pa.ipc.new_stream(_Sender(cursor.connection), schema)

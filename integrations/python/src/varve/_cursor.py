@@ -56,7 +56,8 @@ class Cursor(psycopg.Cursor[Any]):
         converted = ((chunk, insert.to_batch(chunk)) for chunk in chunks)
         for schema, run in groupby(converted, lambda each: (each[1].schema,) if each[1] else ()):
             if schema:
-                count += _copy.write(self, insert.target, schema[0], (batch for _, batch in run))
+                batches = (batch for _, batch in run)
+                count += _copy.write(self, insert.target, schema[0], batches, round=True)
             else:
                 super().executemany(query, chain.from_iterable(chunk for chunk, _ in run))
                 count += self.rowcount

@@ -124,6 +124,10 @@ def _column(values: Any, target: str) -> pa.Array | pa.ChunkedArray:
             target.startswith("json")
             or (_tensors.is_tensor(values.ndim - 1, values.dtype) and _takes_lists(target))
         )
+        if values.dtype.kind == "M" and values.ndim == 1 and target.endswith(" with time zone"):
+            # NumPy has no zones, and ``Connection.numpy`` gives its times in UTC.
+            times = _array(values)
+            return times.cast(pa.timestamp(getattr(times.type, "unit", "s"), "UTC"))
         if values.dtype.kind != "O" and not nested:
             return _array(values)
     elif getattr(values, "dtype", np.dtype("O")) != np.dtype("O"):

@@ -124,6 +124,8 @@ class Insert:
         if not (classes == {str} or classes <= allowed) or any(map(self._is_customized, classes)):
             raise TypeError(f"{kind} cannot take {classes}")
         if classes == {str}:
+            if pa.types.is_temporal(arrow_type):
+                raise ValueError("COPY reads a time as a file spells it")
             if "\0" in "".join(filter(None, values)):
                 raise ValueError("text cannot contain a zero byte")
             return pa.array(values, pa.large_string())

@@ -1,4 +1,4 @@
-"""Looks up or creates the table of ``append``, and rejects values that it would round."""
+"""Looks up or creates the table of ``append``."""
 
 import re
 from typing import Any
@@ -34,7 +34,6 @@ _DECLARATIONS = {
     "extension<arrow.uuid": "uuid",
     "struct|extension<arrow.json": "jsonb",
 }
-_UNIT_DIGITS = {"s": 0, "ms": 3, "us": 6, "ns": 9}
 
 
 def column_types(connection: psycopg.Connection[Any], table: str) -> dict[str, str]:
@@ -81,47 +80,3 @@ def _declaration(column: pa.Array) -> str:
         if re.match(pattern, str(kind)):
             return declaration
     raise DataError(f"no column holds the Arrow type {kind}; convert it")
-
-
-def require_exact(batch: pa.RecordBatch, types: list[str]) -> pa.RecordBatch:
-    """Return the batch, unless a column of these types would round one of its values."""
-    for name, column, target in zip(batch.schema.names, batch.columns, types, strict=False):
-        if not _is_exact(column, target):
-            raise DataError(
-                f"the column {name!r} is {target}, which would round values of type {column.type}; "
-                "convert them, choose another type or pass round=True"
-            )
-    return batch
-
-
-def _is_exact(column: pa.Array, target: str) -> bool:
-    kind = column.type
-    if pa.types.is_dictionary(kind):
-        return _is_exact(column.dictionary, target)
-    if is_list(kind):
-        return _is_exact(column.flatten(), target.removesuffix("[]"))
-    digits = re.search(r"(\d+)\)", target)
-    is_integer = target in ("smallint", "integer", "bigint")
-    if hasattr(kind, "unit") and target.startswith(("time", "interval", "date", "text")):
-        kept = 0 if target == "date" else int(digits[1]) if digits else 6
-        step = 10 ** max(0, _UNIT_DIGITS[kind.unit] - kept) * (86400 if target == "date" else 1)
-        return step == 1 or not (_present(column.view(f"int{kind.bit_width}")) % step).any()
-    if (is_integer or target.startswith("numeric(")) and re.match(
-        "(half)?float|double|decimal", str(kind)
-    ):
-        scale = int(digits[1]) if digits else 0
-        values = _present(column)
-        if values.dtype == object:
-            return all(10**scale % each.as_integer_ratio()[1] == 0 for each in values)
-        return np.array_equal(values, values.round(scale), equal_nan=True)
-    if pa.types.is_integer(kind) and target.startswith(("real", "double", "vector")):
-        values = _present(column)
-        with np.errstate(invalid="ignore"):
-            return np.array_equal(
-                values, values.astype("f8" if target[0] == "d" else "f4").astype(values.dtype)
-            )
-    return True
-
-
-def _present(column: pa.Array) -> Any:
-    return (column.drop_null() if column.null_count else column).to_numpy(zero_copy_only=False)

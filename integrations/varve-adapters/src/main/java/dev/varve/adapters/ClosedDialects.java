@@ -4,7 +4,7 @@ import dev.varve.sql.jdbc.ProductDefault;
 import java.util.stream.Stream;
 
 /// The adapter for jOOQ and Spring Batch. They take no plug-ins and know only a fixed list of
-/// products, so the driver reports PostgreSQL in an application that has either.
+/// products, so in an application that has either, connections are those of pgJDBC.
 public final class ClosedDialects implements ProductDefault {
   /// Creates the service.
   public ClosedDialects() {}

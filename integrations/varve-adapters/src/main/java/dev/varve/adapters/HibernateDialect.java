@@ -1,6 +1,7 @@
 package dev.varve.adapters;
 
 import org.hibernate.boot.model.FunctionContributions;
+import org.hibernate.boot.model.TypeContributions;
 import org.hibernate.dialect.DatabaseVersion;
 import org.hibernate.dialect.Dialect;
 import org.hibernate.dialect.PostgreSQLDialect;
@@ -8,6 +9,7 @@ import org.hibernate.dialect.PostgreSQLDriverKind;
 import org.hibernate.dialect.function.CommonFunctionFactory;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolutionInfo;
 import org.hibernate.engine.jdbc.dialect.spi.DialectResolver;
+import org.hibernate.service.ServiceRegistry;
 import org.hibernate.type.SqlTypes;
 import org.hibernate.type.descriptor.jdbc.JdbcType;
 import org.hibernate.type.descriptor.jdbc.spi.JdbcTypeRegistry;
@@ -28,6 +30,15 @@ public final class HibernateDialect extends PostgreSQLDialect {
       case SqlTypes.CLOB, SqlTypes.NCLOB -> "text";
       default -> super.columnType(code);
     };
+  }
+
+  @Override
+  public void contributeTypes(TypeContributions contributions, ServiceRegistry services) {
+    super.contributeTypes(contributions, services);
+    JdbcTypeRegistry types = contributions.getTypeConfiguration().getJdbcTypeRegistry();
+    types.addDescriptor(new LobJdbcType(SqlTypes.BLOB));
+    types.addDescriptor(new LobJdbcType(SqlTypes.CLOB));
+    types.addDescriptor(new LobJdbcType(SqlTypes.NCLOB));
   }
 
   /// Also accepts the `oid` column of a schema that was written for PostgreSQL.
@@ -63,8 +74,9 @@ public final class HibernateDialect extends PostgreSQLDialect {
 
     @Override
     public @Nullable Dialect resolveDialect(DialectResolutionInfo info) {
-      return EmbeddedDriver.NAME.equals(info.getDriverName())
-              || EmbeddedDriver.PRODUCT.equals(info.getDatabaseName())
+      return EmbeddedDriver.PRODUCT.equals(info.getDatabaseName())
+              || (info.getDatabaseMetadata() != null
+                  && EmbeddedDriver.isLenientPgJdbc(info.getDatabaseMetadata()))
           ? new HibernateDialect()
           : null;
     }

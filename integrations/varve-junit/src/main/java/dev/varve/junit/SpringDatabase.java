@@ -27,8 +27,7 @@ record SpringDatabase(List<String> scripts) implements ContextCustomizer {
             scripts.stream()
                 .<VarveExtension.Setup>map(
                     script -> database -> VarveExtension.runScript(database, script))
-                .toList(),
-            true);
+                .toList());
     Scopes scopes = new Scopes(template);
     DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
     beans.registerSingleton(Scopes.class.getName(), scopes);

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 final class Template {
   private final @Nullable Path directory;
   private final List<VarveExtension.Setup> steps;
-  final boolean pgjdbc;
+
   private @Nullable Store onDisk;
   private @Nullable TestDatabase database;
   private @Nullable Throwable failure;
 
-  Template(@Nullable Path directory, List<VarveExtension.Setup> steps, boolean pgjdbc) {
-    this.pgjdbc = pgjdbc;
+  Template(@Nullable Path directory, List<VarveExtension.Setup> steps) {
+
     this.directory = directory;
     this.steps = steps;
   }
@@ -33,10 +33,8 @@ final class Template {
         onDisk = directory == null ? null : Varve.builder(directory).readOnly().open();
         database =
             new TestDatabase(
-                Database.owning(onDisk == null ? Varve.inMemory() : onDisk.openClone()), pgjdbc);
-        if (pgjdbc) {
-          database.execute("ALTER DATABASE varve SET varve.strict = on");
-        }
+                Database.owning(onDisk == null ? Varve.inMemory() : onDisk.openClone()));
+        database.execute("ALTER DATABASE varve SET varve.strict = on");
         for (VarveExtension.Setup step : steps) {
           step.run(database);
         }

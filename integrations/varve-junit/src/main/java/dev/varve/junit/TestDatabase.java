@@ -18,21 +18,19 @@ import org.jspecify.annotations.Nullable;
 public final class TestDatabase {
   private final Database database;
   private final DatabaseUrl url;
-  private final boolean pgjdbc;
+
   private @Nullable VarveServer server;
   private boolean closed;
 
-  TestDatabase(Database database, boolean pgjdbc) {
-    this.pgjdbc = pgjdbc;
+  TestDatabase(Database database) {
+
     this.database = database;
     url = new DatabaseUrl(database);
   }
 
-  /// Returns a URL that needs no port. Its connections are those of pgJDBC if the extension is
-  /// [VarveExtension#throughPgJdbc]. Otherwise they report PostgreSQL as their product, and an
-  /// error aborts their transaction.
+  /// Returns a URL that needs no port. Its connections are those of pgJDBC.
   public String jdbcUrl() {
-    return pgjdbc ? url.throughPgJdbc() : url.asPostgreSql() + "?abort-on-error=true";
+    return url.throughPgJdbc();
   }
 
   /// Returns a source of connections to [#jdbcUrl].
@@ -86,7 +84,7 @@ public final class TestDatabase {
   }
 
   TestDatabase openClone() {
-    return new TestDatabase(database.openClone(), pgjdbc);
+    return new TestDatabase(database.openClone());
   }
 
   synchronized void stopServer() {

@@ -1,12 +1,14 @@
 package dev.varve.junit;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.jdbc.VarveDriver;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
@@ -30,7 +32,9 @@ final class UrlDataSource implements DataSource {
 
   @Override
   public Connection getConnection(String user, String password) throws SQLException {
-    return getConnection();
+    Properties login = new Properties();
+    login.setProperty("user", requireNonNullElse(user, ""));
+    return requireNonNull(driver.connect(url.get(), login));
   }
 
   @Override

@@ -55,34 +55,33 @@ public final class VarveExtension
   /// By the unique id of their context.
   private final Scopes running;
 
-  /// Creates an extension with the direct driver, whose database starts empty and is not strict.
+  /// Creates an extension whose database starts empty, and rejects what PostgreSQL rejects. Its
+  /// connections are those of pgJDBC.
   public VarveExtension() {
-    this(null, List.of(), false);
+    this(null, List.of());
   }
 
-  /// Creates an extension with the connections of pgJDBC, which must be on the class path. Its
-  /// database starts empty, and rejects what PostgreSQL rejects.
+  /// The same as [#VarveExtension()].
   public static VarveExtension throughPgJdbc() {
-    return new VarveExtension(null, List.of(), true);
+    return new VarveExtension();
   }
 
-  private VarveExtension(@Nullable Path directory, List<Setup> steps, boolean pgjdbc) {
+  private VarveExtension(@Nullable Path directory, List<Setup> steps) {
     this.directory = directory;
     this.steps = steps;
-    template = new Template(directory, steps, pgjdbc);
+    template = new Template(directory, steps);
     running = new Scopes(template);
   }
 
   /// Returns a copy whose database starts with the data of a store on disk. The store is opened
   /// read-only, and neither changed nor copied.
   public VarveExtension withStore(Path directory) {
-    return new VarveExtension(directory, steps, template.pgjdbc);
+    return new VarveExtension(directory, steps);
   }
 
   /// Returns a copy with a further step.
   public VarveExtension withSetup(Setup step) {
-    return new VarveExtension(
-        directory, Stream.concat(steps.stream(), Stream.of(step)).toList(), template.pgjdbc);
+    return new VarveExtension(directory, Stream.concat(steps.stream(), Stream.of(step)).toList());
   }
 
   /// Returns a copy with a further step, which runs a SQL script in UTF-8 from the class path. It

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// The manual's example.
 class PartsTest {
   @RegisterExtension
-  static final VarveExtension varve = VarveExtension.throughPgJdbc().withScript("schema.sql");
+  static final VarveExtension varve = new VarveExtension().withScript("schema.sql");
 
   @RepeatedTest(3)
   void each_test_starts_from_the_script(Connection db) throws SQLException {

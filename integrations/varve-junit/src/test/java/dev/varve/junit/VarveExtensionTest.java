@@ -107,7 +107,7 @@ class VarveExtensionTest {
       stored.session().execute("CREATE TABLE t AS SELECT 1 n").close();
     }
     Template template =
-        new Template(directory, List.of(t -> t.execute("ALTER TABLE t RENAME TO u")), false);
+        new Template(directory, List.of(t -> t.execute("ALTER TABLE t RENAME TO u")));
     for (int run = 0; run < 2; run++) {
       TestDatabase clone = template.get().openClone();
       assertEquals(
@@ -119,7 +119,7 @@ class VarveExtensionTest {
 
   @Test
   void a_failed_setup_fails_each_use_with_its_cause() {
-    Template template = new Template(null, List.of(t -> t.execute("TABLE missing")), false);
+    Template template = new Template(null, List.of(t -> t.execute("TABLE missing")));
     Exception first = assertThrows(RuntimeException.class, template::get);
     assertTrue(first.getMessage().contains("missing"), first::getMessage);
     assertSame(first.getCause(), assertThrows(RuntimeException.class, template::get).getCause());

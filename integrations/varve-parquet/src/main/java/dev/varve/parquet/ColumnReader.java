@@ -3,8 +3,7 @@ package dev.varve.parquet;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.Scalars.Decoder;
 import dev.varve.parquet.Scalars.Mapping;
-import dev.varve.sql.load.FileValues;
-import dev.varve.sql.load.Rounding;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Point;
@@ -14,13 +13,10 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.geometry.GeometryType;
-import java.time.LocalTime;
-import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
@@ -30,17 +26,15 @@ import org.jspecify.annotations.Nullable;
 final class ColumnReader {
   private final String name;
   private final SqlType target;
-  private final boolean round;
+  private final SqlType source;
+  private final ExactValues values;
   private final boolean repeated;
   private final Decoder decoder;
-  private final Consumer<String> notes;
-  private boolean warned;
 
-  ColumnReader(Type field, String name, SqlType target, boolean round, Consumer<String> notes) {
-    this.notes = notes;
+  ColumnReader(Type field, String name, SqlType target, ExactValues values) {
     this.name = name;
     this.target = target;
-    this.round = round;
+    this.values = values;
     repeated = field.isRepetition(Type.Repetition.REPEATED);
     Mapping mapping = mapping(field, kindOf(target));
     if (!Casts.canCast(mapping.type(), target)) {
@@ -49,6 +43,7 @@ final class ColumnReader {
               .formatted(name, mapping.type(), target));
     }
     decoder = mapping.decoder();
+    source = mapping.type().isFloat() ? mapping.type() : SqlType.NULL;
   }
 
   /// Returns a new column's type: the one that an export declared, if the field still fits it.
@@ -139,7 +134,7 @@ final class ColumnReader {
       return null;
     }
     try {
-      return convert(decoder.read(row, field, 0));
+      return values.convert(plain(decoder.read(row, field, 0)), source, target);
     } catch (SqlException e) {
       throw named(e);
     }
@@ -149,49 +144,10 @@ final class ColumnReader {
     return new SqlException(e.state(), "column " + name + ": " + e.reason(), e);
   }
 
-  private @Nullable Object convert(Object decoded) {
-    if (decoded instanceof Temporal time
-        && time.isSupported(ChronoField.NANO_OF_SECOND)
-        && time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0
-        && !time.equals(Values.of(time))) {
-      if (target.kind() == Kind.TEXT) {
-        return time.toString();
-      }
-      requireRounding(time + " has nanoseconds, but " + target + " keeps microseconds");
-    }
-    Object exact = Objects.requireNonNull(Values.of(decoded));
-    if (exact instanceof String || exact instanceof Json) {
-      exact = FileValues.parse(exact, target);
-    }
-    Object stored = FileValues.convert(exact, target);
-    if (stored != exact
-        && !target.isFloat()
-        && SqlType.common(Values.typeOf(exact), target) != null
-        && Values.compare(stored, exact) != 0) {
-      requireRounding(Values.describe(exact) + " does not fit type " + target);
-    }
-    if (!warned && !round && losesInformation(exact, stored)) {
-      warned = true;
-      notes.accept(
-          "warning: column %s is %s, so %s is stored as %s"
-              .formatted(name, target, Values.describe(exact), Values.toText(stored, target)));
-    }
-    return stored;
-  }
-
-  private boolean losesInformation(Object exact, Object stored) {
-    return switch (stored) {
-      case Double number ->
-          !number.equals(exact) && Rounding.losesDigits(Values.toText(exact), number, target);
-      case Boolean _ -> exact instanceof Long number && number != 0 && number != 1;
-      case LocalTime _ -> !(exact instanceof LocalTime);
-      default -> false;
-    };
-  }
-
-  private void requireRounding(String problem) {
-    if (!round) {
-      throw new SqlException(SqlState.DATA_EXCEPTION, problem + "; the round option accepts it");
-    }
+  /// Times keep their nanoseconds here, and JSON is the text of a value of any type.
+  private static Object plain(Object decoded) {
+    return decoded instanceof Temporal
+        ? decoded
+        : decoded instanceof Json json ? json.text() : Objects.requireNonNull(Values.of(decoded));
   }
 }

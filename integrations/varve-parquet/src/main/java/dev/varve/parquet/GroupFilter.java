@@ -1,8 +1,10 @@
 package dev.varve.parquet;
 
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.table.FileFormat;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.Zone;
 import org.apache.parquet.column.statistics.Statistics;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.example.data.simple.SimpleGroup;
@@ -61,7 +63,8 @@ record GroupFilter(Type field, SqlType type, FileFormat.Hint hint) {
       default -> row.add(0, (Binary) raw);
     }
     try {
-      return new ColumnReader(field, field.getName(), type, true, _ -> {}).read(row, 0);
+      return new ColumnReader(field, field.getName(), type, new ExactValues(Zone.UTC, true))
+          .read(row, 0);
     } catch (SqlException _) {
       return null;
     }

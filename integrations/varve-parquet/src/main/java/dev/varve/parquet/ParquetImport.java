@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Database;
@@ -125,7 +126,12 @@ public final class ParquetImport {
       for (Type field : rows.schema().getFields()) {
         Column column = column(field, rows, loader);
         columns.add(column);
-        readers.add(new ColumnReader(field, column.name(), column.type(), round, listener::note));
+        readers.add(
+            new ColumnReader(
+                field,
+                column.name(),
+                column.type(),
+                new ExactValues(session.settings().zone(), round)));
       }
       Input input = new Input(rows, readers);
       input.rewind();

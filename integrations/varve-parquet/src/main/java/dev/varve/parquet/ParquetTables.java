@@ -2,10 +2,12 @@ package dev.varve.parquet;
 
 import dev.varve.sql.function.FileDirectory.Found;
 import dev.varve.sql.function.TableFunction.Field;
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.table.FileFormat;
 import dev.varve.sql.table.FileOptions;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.Zone;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -171,7 +173,8 @@ public final class ParquetTables implements FileFormat {
       boolean decodes = layout.binaryAsText && typeOf(field, rows).equals(SqlType.BYTES);
       SqlType type = decodes ? SqlType.BYTES : column.type();
       boolean round = type.kind() == typeOf(field, rows).kind() && !type.isNumeric();
-      ColumnReader reader = new ColumnReader(field, column.name(), type, round, _ -> {});
+      ColumnReader reader =
+          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, round));
       VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
       if (vector != null) {
         vectors.add(new LateColumn(vector));

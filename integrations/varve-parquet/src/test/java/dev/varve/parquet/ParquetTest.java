@@ -150,7 +150,7 @@ class ParquetTest {
     db.sql("CREATE TABLE t (id SERIAL, s VARCHAR(1), n NUMERIC(3,1) NOT NULL)");
     assertEquals(new ParquetImport.Report("t", 1, 3, true), load(file, "t"));
     assertEquals(
-        "1: column n: 1.25 does not fit type numeric(3,1); the round option accepts it",
+        "1: column n: 1.25 does not fit type numeric(3,1); the option round accepts it",
         db.rejected.getFirst());
     ParquetImport.of(file).round(true).listener(db.lenient).into(db.database, "t");
     assertEquals(List.of("1.3", "1.5"), db.sql("SELECT n FROM t ORDER BY n"));

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.time.Zone;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -202,7 +204,8 @@ class VectorColumnTest {
     for (Type field : FIELDS) {
       SqlType type = ColumnReader.type(field, null);
       assertNotNull(
-          VectorColumn.of(field, type, new ColumnReader(field, "c", type, true, _ -> {})),
+          VectorColumn.of(
+              field, type, new ColumnReader(field, "c", type, new ExactValues(Zone.UTC, true))),
           field::toString);
     }
   }
@@ -257,7 +260,9 @@ class VectorColumnTest {
     Type field = schema.getType(0);
     VectorColumn column =
         VectorColumn.of(
-            field, SqlType.TEXT, new ColumnReader(field, "v", SqlType.TEXT, true, _ -> {}));
+            field,
+            SqlType.TEXT,
+            new ColumnReader(field, "v", SqlType.TEXT, new ExactValues(Zone.UTC, true)));
     try (ParquetRows rows = new ParquetRows(file)) {
       ColumnVector into = new ColumnVector(SqlType.TEXT, 100);
       int count = rows.read(List.of(new LateColumn(column)), new ColumnVector[] {into}, 100);

@@ -101,12 +101,10 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
     }
     VarveProperties properties =
         Binder.get(environment).bindOrCreate("varve", VarveProperties.class);
-    // An application of release 0.1.1 may run its own `schema.sql`, which must not run twice.
+
     return isDefinedBy(beans, "varveStore", VarveAutoConfiguration.class.getName())
         && isDefinedBy(beans, "varveDatabase", VarveAutoConfiguration.class.getName())
-        && properties.isInMemory()
-        && (!properties.namesStore()
-            || properties.reportsPostgreSql(false, beans.getBeanClassLoader()));
+        && properties.isInMemory();
   }
 
   /// Returns whether a bean comes from a configuration class whose name starts with the prefix.

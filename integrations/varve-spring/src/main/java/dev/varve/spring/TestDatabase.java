@@ -5,10 +5,12 @@ import dev.varve.Varve;
 import dev.varve.sql.jdbc.VarveDataSource;
 import dev.varve.sql.session.Database;
 import java.util.Map;
+import java.util.function.Function;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -21,9 +23,8 @@ final class TestDatabase extends HikariDataSource {
 
   private final Database database = Database.owning(Varve.inMemory());
 
-  private TestDatabase(boolean pgjdbc) {
-    setDataSource(
-        pgjdbc ? VarveDataSource.throughPgJdbc(database) : VarveDataSource.asPostgreSql(database));
+  private TestDatabase(Function<Database, VarveDataSource> source) {
+    setDataSource(source.apply(database));
   }
 
   /// Spring Boot decides whether a test's data source is replaced, but can only supply H2, HSQLDB
@@ -42,13 +43,12 @@ final class TestDatabase extends HikariDataSource {
             != EmbeddedDatabaseConnection.NONE) {
           return false;
         }
-        boolean pgjdbc =
-            environment.getProperty("varve.pgjdbc", Boolean.class, false)
-                || environment
-                    .getProperty("spring.datasource.url", "")
-                    .startsWith("jdbc:varve:pg:");
+        Function<Database, VarveDataSource> source =
+            environment.getProperty("spring.datasource.url", "").startsWith("jdbc:varve:pg:")
+                ? VarveDataSource::throughPgJdbc
+                : Binder.get(environment).bindOrCreate("varve", VarveProperties.class)::dataSource;
         RootBeanDefinition own =
-            new RootBeanDefinition(TestDatabase.class, () -> new TestDatabase(pgjdbc));
+            new RootBeanDefinition(TestDatabase.class, () -> new TestDatabase(source));
         own.setPrimary(found.isPrimary());
         ((BeanDefinitionRegistry) beans).removeBeanDefinition(name);
         ((BeanDefinitionRegistry) beans).registerBeanDefinition(name, own);

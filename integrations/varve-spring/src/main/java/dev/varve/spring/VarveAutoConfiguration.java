@@ -11,14 +11,12 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.jdbc.Locations;
-import dev.varve.sql.jdbc.VarveDataSource;
 import dev.varve.sql.session.Database;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.nio.file.Path;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.apache.commons.logging.LogFactory;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -92,7 +90,8 @@ public final class VarveAutoConfiguration {
     if (keyProvider != null) {
       builder = builder.key(KeyProviders.named(keyProvider));
     }
-    return (properties.options().isEmpty() ? builder : builder.options(options)).open();
+    properties.options().forEach(builder::option);
+    return builder.open();
   }
 
   @Bean
@@ -109,23 +108,13 @@ public final class VarveAutoConfiguration {
   @Conditional(NoOtherDatabase.class)
   @ConfigurationProperties("spring.datasource.hikari")
   HikariDataSource dataSource(
-      Database database,
-      VarveProperties properties,
-      ConfigurableListableBeanFactory beans,
-      ConfigurableEnvironment environment) {
-    boolean ownStore = !EmbeddedDefaults.isDefinedBy(beans, "varveStore", getClass().getName());
+      Database database, VarveProperties properties, ConfigurableEnvironment environment) {
     HikariDataSource pool = new HikariDataSource();
-    if (EmbeddedDefaults.poolNamesDatabase(environment)) {
-      pool.setUsername(environment.getProperty("spring.datasource.username"));
-      pool.setPassword(environment.getProperty("spring.datasource.password"));
-      return pool;
+    pool.setUsername(environment.getProperty("spring.datasource.username"));
+    pool.setPassword(environment.getProperty("spring.datasource.password"));
+    if (!EmbeddedDefaults.poolNamesDatabase(environment)) {
+      pool.setDataSource(properties.dataSource(database));
     }
-    pool.setDataSource(
-        properties.pgjdbc()
-            ? VarveDataSource.throughPgJdbc(database)
-            : properties.reportsPostgreSql(ownStore, beans.getBeanClassLoader())
-                ? VarveDataSource.asPostgreSql(database)
-                : new VarveDataSource(database));
     return pool;
   }
 

@@ -1,26 +1,24 @@
 package dev.varve.spring;
 
 import dev.varve.kv.ExpiringKeyspace;
+import dev.varve.sql.jdbc.VarveDataSource;
+import dev.varve.sql.session.Database;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
-import org.springframework.util.ClassUtils;
 
 /// The `varve.*` properties. An unknown one stops the application, so a typo cannot go unnoticed.
 ///
 /// @param directory the store's directory, created if missing; without one, the store is in memory
 /// @param inMemory whether to use a store that is lost on shutdown, and ignore the directory
 /// @param keyProvider the source of the encryption key, such as `file:PATH` or `env:VARIABLE`
-/// @param options store options by name; if there are none, a store uses its saved ones
-/// @param product the product that the data source reports; null to choose by the application
-/// @param pgjdbc whether the data source has the connections of pgJDBC, as a `jdbc:varve:pg:` URL
-///   has
+/// @param options store options by name; a store keeps its saved values of the others
+/// @param product the driver of the data source; null means pgJDBC
+/// @param pgjdbc whether a new database is strict, as through a `jdbc:varve:pg:` URL
 @ConfigurationProperties(prefix = "varve", ignoreUnknownFields = false)
 public record VarveProperties(
     @Nullable Path directory,
@@ -30,18 +28,6 @@ public record VarveProperties(
     @DefaultValue Caches cache,
     @Nullable Product product,
     boolean pgjdbc) {
-  /// Libraries that choose their SQL by the product's name.
-  private static final List<String> NEED_POSTGRESQL =
-      List.of(
-          "jakarta.persistence.EntityManager",
-          "liquibase.Liquibase",
-          "org.flywaydb.core.Flyway",
-          "org.jooq.DSLContext",
-          "org.quartz.Scheduler",
-          "org.springframework.batch.core.repository.JobRepository",
-          "org.springframework.integration.jdbc.store.JdbcMessageStore",
-          "org.springframework.session.jdbc.JdbcIndexedSessionRepository");
-
   /// The product name in a connection's metadata.
   public enum Product {
     /// As for a `jdbc:varve:` URL.
@@ -50,49 +36,17 @@ public record VarveProperties(
     POSTGRESQL
   }
 
-  /// The constructor to which Spring Boot binds the properties.
-  @ConstructorBinding
-  public VarveProperties {}
-
-  /// Creates properties for the direct driver.
-  public VarveProperties(
-      @Nullable Path directory,
-      boolean inMemory,
-      @Nullable String keyProvider,
-      Map<String, String> options,
-      Caches cache,
-      @Nullable Product product) {
-    this(directory, inMemory, keyProvider, options, cache, product, false);
-  }
-
-  /// Creates properties that leave the product to the starter.
-  public VarveProperties(
-      @Nullable Path directory,
-      boolean inMemory,
-      @Nullable String keyProvider,
-      Map<String, String> options,
-      Caches cache) {
-    this(directory, inMemory, keyProvider, options, cache, null);
-  }
-
   boolean isInMemory() {
     return inMemory || directory == null;
   }
 
-  /// Returns whether the application says where its store is, as release 0.1.1 required.
-  boolean namesStore() {
-    return inMemory || directory != null;
-  }
-
-  /// An application that worked with release 0.1.1 keeps the product name that it had.
-  boolean reportsPostgreSql(boolean ownStore, @Nullable ClassLoader loader) {
+  VarveDataSource dataSource(Database database) {
     if (pgjdbc) {
-      return true;
+      return VarveDataSource.throughPgJdbc(database);
     }
-    return product != null
-        ? product == Product.POSTGRESQL
-        : !(ownStore || namesStore())
-            || NEED_POSTGRESQL.stream().anyMatch(name -> ClassUtils.isPresent(name, loader));
+    return product == Product.VARVE
+        ? new VarveDataSource(database)
+        : VarveDataSource.asPostgreSql(database);
   }
 
   /// How long cache entries live.

@@ -186,8 +186,8 @@ class StarterTest {
   }
 
   @Test
-  void an_application_of_the_release_keeps_its_product_name_and_runs_no_scripts() {
-    ApplicationContextRunner released =
+  void the_default_is_the_same_whichever_libraries_are_present() {
+    ApplicationContextRunner few =
         memory.withClassLoader(
             new FilteredClassLoader(
                 "jakarta.persistence",
@@ -195,14 +195,14 @@ class StarterTest {
                 "org.flywaydb",
                 "org.quartz",
                 "org.springframework.batch"));
-    released.run(
+    few.run(
         context -> {
-          assertThat(product(context)).isEqualTo("Varve");
-          assertThat(context.getEnvironment().getProperty("spring.sql.init.mode")).isNull();
+          assertThat(product(context)).isEqualTo("PostgreSQL");
+          assertThat(context.getEnvironment().getProperty("spring.sql.init.mode"))
+              .isEqualTo("always");
         });
-    released
-        .withPropertyValues("varve.product=postgresql")
-        .run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
+    few.withPropertyValues("varve.product=varve")
+        .run(context -> assertThat(product(context)).isEqualTo("Varve"));
     memory.run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
   }
 
