@@ -94,7 +94,7 @@ public record ExactValues(Zone zone, boolean rounds) implements TypeContext {
 
   private static boolean hasNanoseconds(Object value) {
     return value instanceof Duration span
-        ? span.getNano() % 1000 != 0
+        ? span.toNanosPart() % 1000 != 0
         : value instanceof Temporal time
             && time.isSupported(ChronoField.NANO_OF_SECOND)
             && time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0
