@@ -60,9 +60,9 @@ INPUTS: list[tuple[str, pa.DataType, Any, str | None]] = [
     ("uuid", pa.binary(16), bytes(range(16)), "00010203-0405-0607-0809-0a0b0c0d0e0f"),
     ("date", pa.date64(), date(1960, 1, 2), "1960-01-02"),
     ("time", pa.time32("s"), 61, "00:01:01"),
-    ("timestamptz", pa.timestamp("s"), NOON, "1969-02-03 21:00:01+09"),
-    ("timestamptz(0)", pa.timestamp("ms"), NOON, "1969-02-03 21:00:01+09"),
-    ("timestamp", pa.timestamp("ns", "CET"), -1, "1969-12-31 23:59:59.999999"),
+    ("timestamptz", pa.timestamp("s"), NOON, "1969-02-03 12:00:01+09"),
+    ("timestamptz(0)", pa.timestamp("ms"), NOON, "1969-02-03 12:00:01+09"),
+    ("timestamp", pa.timestamp("ns", "CET"), -1, "1970-01-01 09:00:00"),
     ("bigint", pa.timestamp("ms"), 2, "2000000"),
     ("interval", pa.duration("ms"), timedelta(seconds=1.5), "00:00:01.5"),
     ("vector(2)", pa.large_list(pa.int32()), [1, 2], "[1,2]"),
@@ -87,8 +87,8 @@ class ArrowTest(DatabaseTest):
         columns = ", ".join(f"c{i} {kind}" for i, kind in enumerate(types))
         self.db.execute(f"DROP TABLE IF EXISTS t; CREATE TABLE t ({columns}) {clause}")
 
-    def load(self, data: bytes) -> None:
-        with self.db.cursor().copy("COPY t FROM STDIN (FORMAT arrow)") as copy:
+    def load(self, data: bytes, options: str = "") -> None:
+        with self.db.cursor().copy(f"COPY t FROM STDIN (FORMAT arrow{options})") as copy:
             copy.write(data)
 
     def inputs(self) -> pa.RecordBatch:
@@ -115,9 +115,13 @@ class ArrowTest(DatabaseTest):
     def test_other_types_are_converted_from_a_stream_or_a_file(self) -> None:
         self.db.execute("SET TIME ZONE 'Asia/Tokyo'")
         batch = self.inputs()
-        self.load(encoded(batch))
-        self.load(encoded(batch, file=True))
-        self.db.append("t", batch)
+        with self.assertRaisesRegex(varve.DataError, "does not fit"):
+            self.load(encoded(batch))
+        with self.assertRaisesRegex(varve.DataError, "does not fit"):
+            self.db.append("t", batch)
+        self.load(encoded(batch), ", ROUND true")
+        self.load(encoded(batch, file=True), ", ROUND true")
+        self.db.append("t", batch, round=True)
         texts = ", ".join(f"{name}::text" for name in batch.schema.names)
         expected = [(None,) * len(INPUTS), tuple(case[3] for case in INPUTS)]
         self.assertEqual(expected * 3, self.rows(f"SELECT {texts} FROM t"))
@@ -148,7 +152,7 @@ class ArrowTest(DatabaseTest):
                 data[chance.randrange(len(data))] = chance.choice([0, 1, 2, 12, 13, 127, 128, 255])
             try:
                 with self.db.transaction(force_rollback=True):
-                    self.load(bytes(data))
+                    self.load(bytes(data), ", ROUND true")
             except varve.Error as error:
                 self.assertRegex(str(error.sqlstate), "^(22|0A|42|53|54)", error)
                 rejected += 1

@@ -141,7 +141,7 @@ final class ColumnLoader {
       double value = vector.nulls[i] ? 0 : array.real(start + i);
       vector.doubles[i] = narrows ? (float) value : value;
       if ((Double.isInfinite(vector.doubles[i]) && !Double.isInfinite(value))
-          || (vector.doubles[i] == 0 && value != 0 && !exact.rounds())) {
+          || (vector.doubles[i] == 0 && value != 0)) {
         row = start + i;
         throw Casts.outOfRange(to);
       }
