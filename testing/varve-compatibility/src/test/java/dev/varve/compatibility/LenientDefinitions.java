@@ -42,6 +42,16 @@ final class LenientDefinitions {
       CREATE VIEW above AS SELECT max(total) + 0.25 AS total FROM numbers, bytes WHERE b = X'80';
       CREATE MATERIALIZED VIEW kept AS SELECT count(*), sum(weight) FROM t WHERE at > 1;
       CREATE FUNCTION recent(timestamp) RETURNS boolean LANGUAGE sql RETURN $1 > 60;
+      CREATE EXTENSION citext;
+      CREATE TABLE names (code char(3), free text, short varchar(3),
+        mail citext CHECK (mail <> 'root'::text));
+      INSERT INTO names VALUES ('a', 'b ', NULL, 'Bob');
+      CREATE VIEW strings AS SELECT mail = 'BOB'::text AS same, mail IN ('x'::text, 'bob'::text) AS listed,
+        coalesce(mail, ''::text) = 'BOB' AS filled, concat(coalesce(code, free), '|') AS trimmed,
+        concat(coalesce(short, code), '|') AS padded, ARRAY[code, free]::text AS pair,
+        CASE WHEN true THEN free ELSE code END || '|' AS spaced, to_jsonb(names)::text AS whole FROM names;
+      CREATE VIEW united AS SELECT code FROM names UNION ALL SELECT trim(free) FROM names;
+      ALTER TABLE names ADD secret text DEFAULT 'hidden';
       CREATE ROLE reader;
       GRANT SELECT ON t TO reader;
       ALTER TABLE t ENABLE ROW LEVEL SECURITY;
@@ -55,6 +65,8 @@ final class LenientDefinitions {
           "TABLE patterns",
           "SELECT * FROM numbers ORDER BY id",
           "TABLE above",
+          "TABLE strings",
+          "TABLE united",
           "SELECT id FROM t WHERE recent(at)",
           "SET ROLE reader;\nSELECT id FROM t");
 
@@ -65,6 +77,7 @@ final class LenientDefinitions {
           "INSERT INTO t (id, at) VALUES (6, '1969-12-31')",
           "INSERT INTO t (id, zoned) VALUES (7, '1971-01-01')",
           "INSERT INTO t (id, raw) VALUES (8, '\\x01020304')",
+          "INSERT INTO names (mail) VALUES ('ROOT')",
           "REFRESH MATERIALIZED VIEW kept;\nTABLE kept",
           "ALTER TABLE t RENAME TO u;\nALTER FUNCTION twice RENAME TO doubled;\n"
               + "INSERT INTO u (id) VALUES (9);\nSELECT count(*) FROM times");

@@ -23,6 +23,11 @@ public final class QueryText {
 
   /// Returns the text of a view's query.
   public static String of(Schema schema, StoredQuery query) {
+    return of(schema, query, Set.of());
+  }
+
+  /// Like [#of(Schema, StoredQuery)], and makes subqueries of the tables with the given ids.
+  public static String of(Schema schema, StoredQuery query, Set<Integer> frozen) {
     Set<String> words = Identifiers.words(query.sql());
     Map<Integer, String> replacements = new TreeMap<>();
     for (Binding binding : query.bindings()) {
@@ -39,7 +44,8 @@ public final class QueryText {
       String name = schema.displayName(entry);
       for (Mention mention : binding.mentions()) {
         boolean table = mention.form() == Form.TABLE || mention.form() == Form.ALIASED;
-        boolean reshaped = table && !hasSameColumns(binding, entry, words);
+        boolean reshaped =
+            table && (frozen.contains(entry.id()) || !hasSameColumns(binding, entry, words));
         if (moved || reshaped) {
           String text = reshaped ? subquery(binding, entry, name) : name;
           boolean alias =

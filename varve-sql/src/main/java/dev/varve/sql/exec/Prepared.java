@@ -260,7 +260,17 @@ public final class Prepared {
       StatementContext context,
       FunctionRegistry functions,
       List<SqlType> parameterTypes) {
-    return prepare(statement, context, functions, parameterTypes, true);
+    return prepare(statement, context, functions, parameterTypes, true, false);
+  }
+
+  /// Like [#prepare], for parameters whose types were declared or have been inferred, and so do not
+  /// follow from the classes of their values.
+  public static Prepared withFixedTypes(
+      Statement statement,
+      StatementContext context,
+      FunctionRegistry functions,
+      List<SqlType> parameterTypes) {
+    return prepare(statement, context, functions, parameterTypes, true, true);
   }
 
   /// Like [#prepare], for the types that a client has declared, which a strict session checks.
@@ -272,7 +282,10 @@ public final class Prepared {
     return plan(
         statement,
         context,
-        () -> new Binder(context.schema(), functions, parameterTypes, reader(context)).declaring(),
+        () ->
+            new Binder(context.schema(), functions, parameterTypes, reader(context))
+                .withFixedParameters(true)
+                .declaring(),
         true,
         null);
   }
@@ -281,7 +294,7 @@ public final class Prepared {
   /// the conditions of the statement that uses the view.
   public static Prepared ofView(
       Statement query, StatementContext context, FunctionRegistry functions) {
-    return prepare(query, context, functions, List.of(), false);
+    return prepare(query, context, functions, List.of(), false, false);
   }
 
   private static Prepared prepare(
@@ -289,12 +302,16 @@ public final class Prepared {
       StatementContext context,
       FunctionRegistry functions,
       List<SqlType> parameterTypes,
-      boolean runs) {
+      boolean runs,
+      boolean fixed) {
     Schema schema = context.schema();
     String reader = reader(context);
     Variables variables = context.variables();
     Supplier<Binder> binders =
-        () -> new Binder(schema, functions, parameterTypes, reader).seeing(variables);
+        () ->
+            new Binder(schema, functions, parameterTypes, reader)
+                .withFixedParameters(fixed)
+                .seeing(variables);
     return plan(statement, context, binders, runs, null);
   }
 

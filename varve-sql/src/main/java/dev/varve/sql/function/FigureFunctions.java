@@ -1,5 +1,7 @@
 package dev.varve.sql.function;
 
+import static dev.varve.sql.type.plane.Figure.EPSILON;
+
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.WorkMeter;
@@ -10,8 +12,6 @@ import java.util.stream.IntStream;
 
 /// The operators and functions of PostgreSQL's geometric types.
 final class FigureFunctions {
-  /// PostgreSQL's tolerance in comparisons.
-  private static final double EPSILON = 1e-6;
 
   private FigureFunctions() {}
 

@@ -209,8 +209,8 @@ final class Overloads {
     SqlType common = SqlType.NULL;
     for (int i = 0; i < arguments.size(); i++) {
       SqlType next = function.parameter(i).kind() == Kind.NULL ? arguments.get(i) : SqlType.NULL;
-      // `nullif` compares as `=` does, so it must not round a decimal to a real.
-      boolean compares = name.equals("nullif") && next.kind() == Kind.DECIMAL;
+      // `nullif` compares as `=` does, so it must not round a decimal or ignore a text's spaces.
+      boolean compares = name.equals("nullif") && (next.kind() == Kind.DECIMAL || next.isString());
       SqlType merged = compares ? SqlType.common(common, next) : SqlType.unified(common, next);
       if (merged == null && common.kind() != Kind.TEXT && next.kind() != Kind.TEXT) {
         throw new SqlException(

@@ -310,7 +310,13 @@ public final class Command {
     }
     plan = null;
     plannedForCursor = forCursor;
-    plan = prepare(executed, context, functions, List.of(plannedTypes));
+    plan =
+        prepare(
+            executed,
+            context,
+            functions,
+            List.of(plannedTypes),
+            fixedTypes != null || !declaredTypes.isEmpty());
     mayCallRoutines = calls != null || !plan.routines().isEmpty();
     if (narrow) {
       plan.standsForLiterals();
@@ -322,12 +328,16 @@ public final class Command {
       Statement statement,
       StatementContext context,
       FunctionRegistry functions,
-      List<SqlType> types) {
+      List<SqlType> types,
+      boolean fixed) {
     return ShortenedNames.resolve(
         context.schema(),
         sql,
         statement,
-        each -> Prepared.prepare(each, context, functions, types));
+        each ->
+            fixed
+                ? Prepared.withFixedTypes(each, context, functions, types)
+                : Prepared.prepare(each, context, functions, types));
   }
 
   /// A client's values are read without a catalog, so their domains are checked here.
@@ -368,7 +378,7 @@ public final class Command {
             each ->
                 fixedTypes == null
                     ? Prepared.declared(each, context, functions, given)
-                    : Prepared.prepare(each, context, functions, given));
+                    : Prepared.withFixedTypes(each, context, functions, given));
     List<SqlType> inferred = typed.parameterTypes();
     List<SqlType> types =
         IntStream.range(0, inferred.size())
@@ -385,7 +395,7 @@ public final class Command {
                                 : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
-      typed = prepare(planned(), context, functions, types);
+      typed = prepare(planned(), context, functions, types, true);
     }
     mayCallRoutines = calls != null || !typed.routines().isEmpty();
     List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();

@@ -274,8 +274,12 @@ public record SqlType(
   }
 
   /// Like [#common], for alternatives such as those of `CASE`: a `real` with an exact number stays
-  /// a `real`.
+  /// a `real`, and of `char(n)` and `text` the first decides.
   public static @Nullable SqlType unified(SqlType a, SqlType b) {
+    if ((a.isSame(CharType.CHAR) && b.kind == Kind.TEXT)
+        || (a.kind == Kind.TEXT && b.isSame(CharType.CHAR))) {
+      return a.unconstrained();
+    }
     SqlType common = common(a, b);
     if (a.isInteger() && b.isInteger() && (a.kind == Kind.BIGINT) != (b.kind == Kind.BIGINT)) {
       // An `oid` with a smaller integer stays one.

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Policy;
+import dev.varve.sql.catalog.QueryText;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.StoredQuery;
@@ -75,7 +76,7 @@ final class ExplicitDefinitions {
       references.addAll(entry.references());
       Entry result = entry.with(definition(entry.definition()));
       if (entry.query() != null && !(entry.definition() instanceof View)) {
-        result = result.withSource(query(entry.query()));
+        result = result.withSource(withFormerRows(query(entry.query())));
       }
       references.removeIf(each -> replaced.contains(each.sql()));
       return result.withReferences(references.stream().distinct().toList());
@@ -83,7 +84,9 @@ final class ExplicitDefinitions {
 
     private Definition definition(Definition definition) {
       return switch (definition) {
-        case View view -> view.withQuery(query(view.query())).withColumns(columns(view.columns()));
+        case View view ->
+            view.withQuery(withFormerRows(query(view.query())))
+                .withColumns(columns(view.columns()));
         case Policy policy ->
             policy.with(
                 policy.using() == null ? null : query(policy.using()),
@@ -164,6 +167,20 @@ final class ExplicitDefinitions {
           ? query
           : bound(
               new StoredQuery(explicit, query.bindings(), false), each -> binder().refine(each));
+    }
+
+    /// A whole row had only the columns that its table had when the query was stored. The upgrade
+    /// must not reveal those that were added since.
+    private StoredQuery withFormerRows(StoredQuery query) {
+      return bound(
+          query,
+          _ -> {
+            Binder trial = binder();
+            var _ = trial.refine(query);
+            return trial.reshapedRows.isEmpty()
+                ? query
+                : binder().resolve(QueryText.of(schema, query, trial.reshapedRows));
+          });
     }
 
     private StoredQuery routineText(RoutineTexts.Text text) {

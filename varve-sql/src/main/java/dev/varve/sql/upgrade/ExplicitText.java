@@ -1,18 +1,23 @@
 package dev.varve.sql.upgrade;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.sql.plan.Op;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.bind.Meanings;
+import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.OpenLiterals;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Spans;
 import dev.varve.sql.syntax.Spans.Span;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.CitextType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.SqlType.Kind;
@@ -130,6 +135,7 @@ final class ExplicitText {
       }
     }
     pattern(expr);
+    strings(expr);
     if (expr instanceof Expr.Call call && !call.arguments().isEmpty()) {
       Expr last = call.arguments().getLast();
       if (call.name().equals("sum") && type(last).kind() == Kind.REAL) {
@@ -210,6 +216,53 @@ final class ExplicitText {
         edits.add(new Edit(end, end, 0, " AS " + Parser.quote(Meanings.nameOf(entry))));
       }
     }
+  }
+
+  /// A constant that was cast to text took the type of a `citext` or `char(n)` beside it. Among
+  /// alternatives, `text` won over `char(n)` wherever it stood.
+  private void strings(Expr expr) {
+    List<Expr> alternatives =
+        switch (expr) {
+          case Expr.Case choice -> Rels.concat(choice.results(), List.of(choice.otherwise()));
+          case Expr.Call call when call.name().matches("coalesce|ifnull|nvl|greatest|least") ->
+              call.arguments();
+          case Expr.Operation array when array.operator().equals("array") -> array.operands();
+          default -> List.of();
+        };
+    boolean compares =
+        expr instanceof Expr.Operation operation
+            && !operation.operator().matches("\\|\\||.*~.*|.*like|row");
+    List<Expr> operands = compares ? operandsOf(expr) : alternatives;
+    if (operands.stream().anyMatch(each -> type(each).isSame(CitextType.CITEXT))) {
+      for (Expr each : operands) {
+        if (each instanceof Expr.Cast
+            && values.get(each) instanceof Scalar.Constant
+            && isText(each)) {
+          cast(each, "citext");
+        }
+      }
+    }
+    if (alternatives.stream().anyMatch(each -> type(each).isSame(CharType.CHAR))) {
+      SqlType former = SqlType.NULL;
+      for (Expr each : alternatives) {
+        Scalar value = values.get(each);
+        if (value != null && !Coercion.isUntyped(value)) {
+          former = requireNonNullElse(SqlType.common(former, value.type()), former);
+        }
+      }
+      boolean wasText = former.kind() == Kind.TEXT;
+      for (Expr each : alternatives) {
+        if (wasText
+            ? type(each).isSame(CharType.CHAR)
+            : isText(each) && !(each instanceof Expr.Literal)) {
+          cast(each, wasText ? "text" : "bpchar");
+        }
+      }
+    }
+  }
+
+  private boolean isText(Expr expr) {
+    return type(expr).kind() == Kind.TEXT;
   }
 
   /// A pattern that PostgreSQL rejects had Java's meaning.

@@ -38,6 +38,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +100,13 @@ public final class Binder {
   /// The columns of those views that have a default, by their value in the plan. An outer view
   /// replaces an inner one.
   final Map<Var, Column> viewDefaults = new HashMap<>(0);
+
+  /// The tables whose columns have changed since a stored query was bound, as they are now, by the
+  /// first column that the query sees.
+  final Map<Var, Relation> reshaped = new HashMap<>(0);
+
+  /// The ids of those whose whole rows the statement's own text reads.
+  public final Set<Integer> reshapedRows = new HashSet<>(0);
 
   /// The roll-ups among them.
   final List<RollUpPlan.Expansion> rollUps = new ArrayList<>();
@@ -178,6 +186,12 @@ public final class Binder {
   /// Notes that the client has declared the types of the parameters, and returns the binder.
   public Binder declaring() {
     strict.declaredParameters = true;
+    return this;
+  }
+
+  /// Notes whether the parameters' types are certain, and returns the binder.
+  public Binder withFixedParameters(boolean fixed) {
+    types.fixedParameters = fixed;
     return this;
   }
 

@@ -10,6 +10,7 @@ import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Projection;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.FigureOperands;
 import dev.varve.sql.plan.typing.SessionTime;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
@@ -124,7 +125,8 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
     }
     List<Scalar> given = exprs().bindAll(operands);
     if (given.size() > 1
-        && new UserOperations(binder, scope).concern(new Name("=", -1), given.subList(0, 2))) {
+        && (given.stream().anyMatch(FigureOperands::isFigure)
+            || new UserOperations(binder, scope).concern(new Name("=", -1), given.subList(0, 2)))) {
       return Scalars.join(
           Op.OR, given.stream().skip(1).map(each -> test(Op.EQ, given.getFirst(), each)).toList());
     }
@@ -153,6 +155,7 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
             Rels.concat(List.of(exprs().bind(operands.getFirst())), list.examples(0)), "IN");
     SqlType type = Coercion.common(typed.subList(1, typed.size()), "IN").unconstrained();
     if (type.kind() == SqlType.Kind.NULL
+        || FigureOperands.isFigure(typed.getFirst())
         || typed.stream().anyMatch(value -> value.type().kind() == SqlType.Kind.REAL)) {
       return null;
     }
@@ -170,7 +173,9 @@ record Comparisons(Binder binder, Scope scope, @Nullable Name written) {
     Name symbol = new Name(expr.operator(), -1);
     List<Scalar> first = List.of(operands.getFirst(), rows.columns().getFirst());
     boolean own = operands.size() == 1 && new UserOperations(binder, scope).concern(symbol, first);
-    if (!own && (operands.size() == 1 || op == Op.EQ)) {
+    if (!own
+        && (operands.size() == 1 || op == Op.EQ)
+        && Rels.concat(operands, rows.columns()).stream().noneMatch(FigureOperands::isFigure)) {
       return any(op, operands, rows);
     }
     // Other comparisons of rows are true for any row, or else unknown if they are for any.

@@ -16,6 +16,7 @@ import dev.varve.sql.plan.Subquery;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
+import dev.varve.sql.plan.typing.FigureOperands;
 import dev.varve.sql.plan.typing.OpenLiterals;
 import dev.varve.sql.plan.typing.SearchOperators;
 import dev.varve.sql.syntax.Expr;
@@ -96,7 +97,7 @@ record Composites(Binder binder, Scope scope) {
     }
     SqlType common =
         declared == null
-            ? Coercion.common(values, "ARRAY")
+            ? Coercion.common(binder.types.keepingText(values), "ARRAY")
             : nested ? declared : declared.element();
     SqlType part = common.kind() == SqlType.Kind.NULL ? SqlType.TEXT : common.unconstrained();
     values.replaceAll(
@@ -145,7 +146,8 @@ record Composites(Binder binder, Scope scope) {
   }
 
   /// Binds a table's name as a value. The row is null where an outer join found no match.
-  Scalar wholeRow(List<Scope.Field> fields, int position) {
+  Scalar wholeRow(List<Scope.Field> named, int position) {
+    List<Scope.Field> fields = current(named);
     List<Scalar> values =
         fields.stream().<Scalar>map(field -> scope.mention(field, position)).toList();
     RowType type = typeOf(fields);
@@ -167,6 +169,27 @@ record Composites(Binder binder, Scope scope) {
     }
 
     return Scalars.when(presence, row, new Scalar.Constant(null, row.type()));
+  }
+
+  /// A view sees a table's columns as they were, but its whole row as it is now.
+  private List<Scope.Field> current(List<Scope.Field> fields) {
+    Scope.Field first = fields.isEmpty() ? null : fields.getFirst();
+    Relation now =
+        first == null || first.scan() == null ? null : binder.reshaped.get(first.column());
+    if (first == null || now == null) {
+      return fields;
+    }
+    if (binder.view == 0) {
+      binder.reshapedRows.add(requireNonNull(first.scan()).table().id());
+    }
+    if (first.column().isPadded()) {
+      now.columns().forEach(Var::markNullable);
+    }
+    Var presence = first.presence();
+    return Scope.fields(first.table(), now).stream()
+        .filter(Scope.Field::isInStar)
+        .map(field -> presence == null ? field : field.presentIf(presence))
+        .toList();
   }
 
   /// All the columns of a table make a value of its row type.
@@ -270,7 +293,8 @@ record Composites(Binder binder, Scope scope) {
     value = binder.types.adopt(value, element);
     if (operator.equals(all ? "<>" : "=")
         && isListOfConstants(array)
-        && value.type().isSame(element)) {
+        && value.type().isSame(element)
+        && !FigureOperands.isFigure(value)) {
       // This is how a dump spells IN, and a partial index must match either spelling.
       List<Scalar> values =
           binder.types.comparable(Rels.concat(List.of(value), array.args()), "ANY");

@@ -43,6 +43,7 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.type.time.TimeArithmetic;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -416,13 +417,16 @@ final class ExprBinder {
     }
     tests = types.comparable(tests, "CASE");
     List<Scalar> results =
-        types.unify(bindAll(Rels.concat(expr.results(), List.of(expr.otherwise()))), "CASE");
+        new ArrayList<>(bindAll(Rels.concat(expr.results(), List.of(expr.otherwise()))));
+    // The type of ELSE counts first.
+    Collections.rotate(results, 1);
+    results = types.unify(results, "CASE");
     List<Scalar> args = new ArrayList<>(List.of(tests.getFirst()));
     for (int i = 1; i < tests.size(); i++) {
       args.add(tests.get(i));
-      args.add(results.get(i - 1));
+      args.add(results.get(i));
     }
-    args.add(results.getLast());
+    args.add(results.getFirst());
     return new Scalar.Apply(Op.CASE, args, results.getLast().type());
   }
 

@@ -171,7 +171,7 @@ final class QueryBinder {
       List<Scalar> given =
           lazy == null ? bound.stream().map(row -> row.get(column)).toList() : lazy.examples(i);
       binder.strict.common(given, "VALUES");
-      SqlType type = Coercion.common(given, "VALUES");
+      SqlType type = Coercion.common(binder.types.keepingText(given), "VALUES");
       bound.forEach(row -> row.set(column, binder.types.cast(row.get(column), type)));
       columns.add(new Var("column" + (i + 1), type));
     }
@@ -181,7 +181,7 @@ final class QueryBinder {
         new Rel.Rows(columns, rows), columns, columns.stream().map(Var::toString).toList());
   }
 
-  static List<SqlType> commonTypes(Relation left, Relation right, Query.SetOperation operation) {
+  List<SqlType> commonTypes(Relation left, Relation right, Query.SetOperation operation) {
     try {
       if (left.columns().size() != right.columns().size()) {
         throw new SqlException(
@@ -192,7 +192,8 @@ final class QueryBinder {
           .mapToObj(
               i ->
                   Coercion.common(
-                      List.of(left.definition(i), right.definition(i)), operation.kind().name()))
+                      binder.types.keepingText(List.of(left.definition(i), right.definition(i))),
+                      operation.kind().name()))
           .toList();
     } catch (SqlException e) {
       throw e.at(operation.position());

@@ -71,7 +71,14 @@ record RelationBinder(Binder binder) {
       binder.columnUses.mayRead(new Use(entry.id(), binder.view), rows.columns(), rows.names());
     }
     StoredQuery.Binding binding = binder.resolver.binding(false, name);
-    rows = binding == null || entry.id() == 0 ? rows : asBound(rows, entry, binding);
+    if (binding != null && entry.id() != 0) {
+      Relation now = rows;
+      rows = asBound(now, entry, binding);
+      if (!rows.columns().isEmpty()
+          && !(rows.columns().equals(now.columns()) && rows.names().equals(now.names()))) {
+        binder.reshaped.put(rows.columns().getFirst(), now);
+      }
+    }
     boolean aliased = from.alias().position() != name.position();
     binder.resolver.note(name, aliased ? Form.ALIASED : Form.TABLE, entry, rows.columns());
     return rows;

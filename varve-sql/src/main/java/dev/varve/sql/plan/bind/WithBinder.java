@@ -210,7 +210,7 @@ final class WithBinder {
         return null;
       }
       check(query, union, step.plan(), iteration);
-      List<SqlType> wider = QueryBinder.commonTypes(seed.cast(types), step, union);
+      List<SqlType> wider = binder.queries().commonTypes(seed.cast(types), step, union);
       if (binder.strict.isOn()) {
         checkStrictly(step.plan(), iteration);
         checkTypes(table, types, wider);

@@ -13,6 +13,7 @@ import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.CastContext;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.CharType;
+import dev.varve.sql.type.CitextType;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.ObjectIdType;
@@ -21,7 +22,6 @@ import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import dev.varve.sql.type.plane.FigureType;
 import dev.varve.sql.type.textsearch.LanguageType;
 import dev.varve.sql.type.time.TimeArithmetic;
 import java.util.ArrayList;
@@ -40,6 +40,10 @@ public final class Coercion {
 
   /// Whether a string that is assigned to a user's type is converted at once, and so may fail.
   public boolean convertsLabels;
+
+  /// Whether the parameters have their types for certain. A Java string does not: it may stand for
+  /// a value of any type.
+  public boolean fixedParameters;
 
   private final FunctionRegistry functions;
 
@@ -230,7 +234,7 @@ public final class Coercion {
   /// Converts all values to their common type.
   public List<Scalar> unify(List<Scalar> values, String what) {
     strict.common(values, what);
-    SqlType type = common(values, what);
+    SqlType type = common(keepingText(values), what);
     return values.stream().map(value -> cast(value, type)).toList();
   }
 
@@ -258,10 +262,12 @@ public final class Coercion {
     }
     if (padded == null) {
       result.replaceAll(TextOperands::unlabelled);
-    } else if (values.size() == 2 || !what.equals("IN")) {
+    } else if (result.stream().noneMatch(Coercion::isTypedText)) {
       // PostgreSQL gives a longer list the type of its left operand.
-      result.replaceAll(this::keepingSpaces);
+      boolean isList = values.size() > 2 && what.equals("IN") && !isUntyped(values.getFirst());
+      result.replaceAll(value -> isList || fitsPadded(value) ? adopt(value, CharType.CHAR) : value);
     }
+    result = new ArrayList<>(keepingText(result));
     for (Scalar value : values) {
       if (value.type().isInteger()) {
         result.replaceAll(IntegerOperands::counted);
@@ -277,8 +283,7 @@ public final class Coercion {
         break;
       }
     }
-    // `char(n)` wins over `varchar` on either side.
-    SqlType type = common(padded == null ? result : Rels.concat(List.of(padded), result), what);
+    SqlType type = common(padded == null ? result : withDecisiveFirst(padded, result), what);
     boolean mixes =
         type.isNumeric() || (type.isDateTime() && type.kind() != SqlType.Kind.TIMESTAMPTZ);
     result.replaceAll(
@@ -289,13 +294,41 @@ public final class Coercion {
     return result;
   }
 
-  /// Keeps a constant that was cast to text from being read as a `char(n)`, if that would change
-  /// it. Any other can be, so that an index applies.
-  private Scalar keepingSpaces(Scalar value) {
-    return value instanceof Scalar.Constant(String text, SqlType type)
-            && text.endsWith(" ")
-            && declaredText.contains(value)
-        ? new Scalar.Apply(Op.CAST, List.of(value), type)
+  /// Returns whether a value compares alike as a `char(n)`, which lets an index apply.
+  private static boolean fitsPadded(Scalar value) {
+    return isVarchar(value)
+        || (value instanceof Scalar.Constant(String text, SqlType _) && !text.endsWith(" "));
+  }
+
+  private static boolean isVarchar(Scalar value) {
+    return value.type().base().name().equals("varchar");
+  }
+
+  /// In a comparison, `text` wins over `char(n)`, and that over `varchar`, on either side.
+  private static List<Scalar> withDecisiveFirst(Scalar padded, List<Scalar> values) {
+    return Rels.concat(
+        List.of(values.stream().filter(Coercion::isTypedText).findFirst().orElse(padded)), values);
+  }
+
+  /// Returns whether a value is a `text` in every context.
+  private static boolean isTypedText(Scalar value) {
+    return value.type().kind() == SqlType.Kind.TEXT && !isVarchar(value) && !isUntyped(value);
+  }
+
+  /// Keeps the constants and parameters that were declared as text from taking the type `citext` or
+  /// `char(n)` of another value, which would ignore their case or their trailing spaces.
+  public List<Scalar> keepingText(List<Scalar> values) {
+    boolean needed = false;
+    for (Scalar value : values) {
+      needed |= value.type().isSame(CitextType.CITEXT) || value.type().isSame(CharType.CHAR);
+    }
+    return needed ? values.stream().map(this::keepingText).toList() : values;
+  }
+
+  private Scalar keepingText(Scalar value) {
+    return value.type().kind() == SqlType.Kind.TEXT
+            && (value instanceof Scalar.Parameter ? fixedParameters : declaredText.contains(value))
+        ? new Scalar.Apply(Op.CAST, List.of(value), value.type())
         : value;
   }
 
@@ -322,24 +355,9 @@ public final class Coercion {
 
   public Scalar compare(Op op, Scalar left, Scalar right) {
     List<Scalar> operands = comparable(List.of(left, right), "a comparison");
-    if (operands.getFirst().type().definition() instanceof FigureType form) {
-      operands = operands.stream().map(each -> measure(op, form, each)).toList();
-    }
-    return new Scalar.Apply(op, operands, SqlType.BOOLEAN);
-  }
-
-  /// PostgreSQL compares most geometric values by their size.
-  private Scalar measure(Op op, FigureType form, Scalar figure) {
-    String name =
-        switch (form.identity().name()) {
-          case "box", "circle" -> "area";
-          case "path" -> "npoints";
-          case "lseg" -> op == Op.EQ || op == Op.NE || op == Op.SAME ? null : "length";
-          default -> null;
-        };
-    return name == null
-        ? figure
-        : new Scalar.Call(name, functions.resolve(name, List.of(form.type())), List.of(figure));
+    return FigureOperands.isFigure(operands.getFirst())
+        ? FigureOperands.compare(op, operands)
+        : new Scalar.Apply(op, operands, SqlType.BOOLEAN);
   }
 
   public Scalar arithmetic(Op op, Scalar left, Scalar right) {

@@ -35,6 +35,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -232,6 +233,15 @@ final class ForeignKeys {
     removeKeys(references, old, row);
   }
 
+  /// Like [#removeKeys], for an update after which all keys are equal to what they were.
+  void followEqualKeys(Object[] old, @Nullable Object[] row) {
+    for (Reference reference : references) {
+      if (reference.key().onUpdate() != ForeignKey.Action.NO_ACTION) {
+        removeKeys(List.of(reference), old, row);
+      }
+    }
+  }
+
   /// Like [#removeKeys], for a row that has moved to another partition. That is a deletion only for
   /// the foreign keys to the tables that the row has left.
   void moveKeys(Object[] old, @Nullable Object[] row, Table target) {
@@ -257,7 +267,7 @@ final class ForeignKeys {
       Index index = rows.table.index(reference.key().parentIndexId());
       if (!enforces(reference.child(), reference.key())
           || Keys.hasNull(old, index.columns())
-          || (row != null && !TableRows.differ(old, row, index.columns()))) {
+          || (row != null && !changes(reference.key(), old, row, index.columns()))) {
         continue;
       }
       WriteSet set = rows.writes(index);
@@ -275,6 +285,23 @@ final class ForeignKeys {
               Keys.pick(old, index.columns()),
               row == null ? null : Keys.pick(row, index.columns())));
     }
+  }
+
+  /// An action also follows a key that stays equal, as `bob` and `Bob` do in a `citext`.
+  private static boolean changes(
+      ForeignKey key, Object[] old, @Nullable Object[] row, List<Integer> columns) {
+    for (int column : columns) {
+      Object before = old[column];
+      Object after = row[column];
+      if (!Objects.deepEquals(before, after)
+          && (after == null
+              || Values.compare(before, after) != 0
+              || (key.onUpdate() != ForeignKey.Action.NO_ACTION
+                  && !Values.toText(before).equals(Values.toText(after))))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void note(

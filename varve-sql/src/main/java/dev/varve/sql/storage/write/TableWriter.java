@@ -623,10 +623,12 @@ public final class TableWriter implements StatementWriter {
     if (moves) {
       move(node, old, row);
     } else {
+      if (foreignKeys != null) {
+        foreignKeys.followEqualKeys(old, row);
+      }
       rows.replace(context, node, old, row);
       publish(old, row);
     }
-
     if (foreignKeys != null) {
       foreignKeys.requireParents(old, row, moves);
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 ///   of a line
 /// @param closed whether an edge leads from the last point of a path or polygon to the first
 public record Figure(FigureType form, double[] numbers, boolean closed) implements Datum {
+  /// PostgreSQL's tolerance in comparisons.
+  public static final double EPSILON = 1e-6;
+
   /// Rejects invalid numbers, and puts the upper right corner of a box first.
   public Figure {
     double[] n = Arrays.stream(numbers).map(each -> each + 0.0).toArray();
@@ -98,6 +101,40 @@ public record Figure(FigureType form, double[] numbers, boolean closed) implemen
       twice += point(i).x() * point(i + 1).y() - point(i).y() * point(i + 1).x();
     }
     return Math.abs(twice) / 2;
+  }
+
+  /// Returns what `=` does: segments must have the same ends, lines must coincide, and other
+  /// figures must have the same size.
+  public boolean isAlike(Figure other) {
+    if (form == FigureType.LINE) {
+      int known = 0;
+      while (known < 3 && (isZero(numbers[known]) || isZero(other.numbers[known]))) {
+        known++;
+      }
+      double ratio = known == 3 ? 1 : numbers[known] / other.numbers[known];
+      return IntStream.range(0, 3).allMatch(i -> isZero(numbers[i] - ratio * other.numbers[i]));
+    }
+    return form == FigureType.LSEG
+        ? IntStream.range(0, 4).allMatch(i -> isZero(numbers[i] - other.numbers[i]))
+        : compareSize(other) == 0;
+  }
+
+  /// Compares boxes and circles by area, segments by length, and paths by their number of points.
+  /// PostgreSQL orders no other figures; their numbers decide.
+  public int compareSize(Figure other) {
+    if (form == FigureType.LINE || form == FigureType.POLYGON) {
+      return Arrays.compare(numbers, other.numbers);
+    }
+    double difference = size() - other.size();
+    return isZero(difference) ? 0 : Double.compare(size(), other.size());
+  }
+
+  private double size() {
+    return form == FigureType.PATH ? count() : form == FigureType.LSEG ? length() : area();
+  }
+
+  private static boolean isZero(double value) {
+    return Math.abs(value) <= EPSILON;
   }
 
   /// Returns the figure moved by an offset.
