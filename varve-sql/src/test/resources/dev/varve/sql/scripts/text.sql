@@ -79,5 +79,4 @@ SELECT count(*) FROM padded WHERE c = ANY (ARRAY['a '::text]) => 0
 SELECT CASE c WHEN 'a '::text THEN 1 ELSE 0 END, nullif(c, 'a '::text) IS NULL FROM padded ORDER BY c => 0|f; 0|f
 PREPARE padded_text (text) AS SELECT count(*) FROM padded WHERE c = $1 => ok
 EXECUTE padded_text('a ') => 0
-  differs (Those of a text parameter do not count) => 1
 EXECUTE padded_text('a') => 1
