@@ -32,6 +32,9 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
   private static final String JPA_ACTION =
       "spring.jpa.properties.jakarta.persistence.schema-generation.database.action";
 
+  private static final String QUARTZ_DELEGATE =
+      "spring.quartz.properties.org.quartz.jobStore.driverDelegateClass";
+
   private final ConfigurableEnvironment environment;
 
   EmbeddedDefaults(ConfigurableEnvironment environment) {
@@ -64,13 +67,22 @@ final class EmbeddedDefaults implements BeanFactoryPostProcessor {
         defaults.put("spring.jpa.hibernate.ddl-auto", "create-drop");
       }
     }
-    environment.getPropertySources().addLast(new MapPropertySource("varveDefaults", defaults));
     if (replaced
         || url.startsWith("jdbc:varve:")
         || (!poolNamesDatabase(environment)
             && isDefinedBy(beans, "dataSource", VarveAutoConfiguration.class.getName()))) {
       resolveVendor();
+      if (storesJobsInOnlyDataSource(beans)) {
+        // Quartz's standard delegate reads a Blob, which pgJDBC takes for a large object.
+        defaults.put(QUARTZ_DELEGATE, "org.quartz.impl.jdbcjobstore.PostgreSQLDelegate");
+      }
     }
+    environment.getPropertySources().addLast(new MapPropertySource("varveDefaults", defaults));
+  }
+
+  private boolean storesJobsInOnlyDataSource(ConfigurableListableBeanFactory beans) {
+    return "jdbc".equalsIgnoreCase(environment.getProperty("spring.quartz.job-store-type"))
+        && beans.getBeanNamesForType(DataSource.class, true, false).length == 1;
   }
 
   /// Spring Boot replaces `{vendor}` in Flyway's locations only for the URLs that it knows.
