@@ -107,9 +107,15 @@ public final class StagedCommits {
   boolean isSpillDue(long bytes, boolean hasSpilled) {
     long limit = hasSpilled ? Math.min(SPILL_BYTES_MAX, budget / 8) : budget / 3;
     boolean crowded =
-        bytes > SPILL_BYTES_MIN
-            && (bytes > limit || (bytes > budget / 64 && store.memory().total() > budget / 2));
+        bytes > SPILL_BYTES_MIN && (bytes > limit || exceedsShareOfScarceMemory(bytes));
     return isAvailable() && (crowded || store.tuning.reaches(Threshold.STAGED_BYTES, bytes));
+  }
+
+  /// Once SQL holds half of the budget, the share is a 64th of it. It falls to nothing at five
+  /// eighths, so that many small transactions spill before they exhaust the rest.
+  private boolean exceedsShareOfScarceMemory(long bytes) {
+    long excess = store.memory().total() - budget / 2;
+    return excess > 0 && bytes > budget / 64 - excess / 8;
   }
 
   /// Returns whether a commit should stage its writes although they fit one batch. That writes them
