@@ -38,6 +38,7 @@ public final class ParquetTables implements FileFormat {
       List<Found> files, FileOptions options, boolean unionByName, Runnable cancellation)
       throws IOException {
     boolean text = options.isSet("binary_as_string");
+    boolean round = options.isSet("round");
     options.requireNoOthers();
     Map<String, SqlType> types = new LinkedHashMap<>();
     List<Found> described = unionByName ? files : files.subList(0, 1);
@@ -63,7 +64,7 @@ public final class ParquetTables implements FileFormat {
     List<Field> columns = new ArrayList<>();
     types.forEach((name, type) -> columns.add(new Field(name, type)));
     return new Columns(
-        columns, count * files.size() / described.size(), unionByName, text, footers);
+        columns, count * files.size() / described.size(), unionByName, text, round, footers);
   }
 
   private static SqlType typeOf(Type field, ParquetRows rows) {
@@ -75,6 +76,7 @@ public final class ParquetTables implements FileFormat {
       double estimatedRows,
       boolean optional,
       boolean binaryAsText,
+      boolean round,
       Footers footers)
       implements Layout {
     @Override
@@ -166,15 +168,15 @@ public final class ParquetTables implements FileFormat {
       }
     }
 
-    /// Nanoseconds are rounded, but a value that does not fit the first file's type is an error.
+    /// Converts for the type that the column has in the first file.
     private Function<Group, @Nullable Object> reader(Columns layout, Type field, Field column) {
       int position = fields.size();
       fields.add(field);
       boolean decodes = layout.binaryAsText && typeOf(field, rows).equals(SqlType.BYTES);
       SqlType type = decodes ? SqlType.BYTES : column.type();
-      boolean round = type.kind() == typeOf(field, rows).kind() && !type.isNumeric();
+
       ColumnReader reader =
-          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, round));
+          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, layout.round));
       VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
       if (vector != null) {
         vectors.add(new LateColumn(vector));

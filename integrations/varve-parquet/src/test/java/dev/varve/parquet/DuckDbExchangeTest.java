@@ -1,8 +1,10 @@
 package dev.varve.parquet;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -168,5 +170,9 @@ class DuckDbExchangeTest {
     assertTrue(db.rejected.get(1).startsWith("2: column d: date out of range"), db.rejected.get(1));
     ParquetImport.of(file).round(true).listener(db.lenient).into(db.database, "rounded");
     assertEquals(List.of("2026-01-01 00:00:00"), db.sql("SELECT max(ns) FROM rounded"));
+    String query = "SELECT max(ns) FROM read_parquet('" + file + "'%s)";
+    SqlException inexact = assertThrows(SqlException.class, () -> db.sql(query.formatted("")));
+    assertTrue(inexact.reason().contains("the option round"), inexact.reason());
+    assertEquals(List.of("2026-01-01 00:00:00"), db.sql(query.formatted(", round = true")));
   }
 }

@@ -141,7 +141,7 @@ class VectorColumnTest {
   }
 
   private String from() {
-    return " FROM read_parquet('" + file + "')";
+    return " FROM read_parquet('" + file + "', round = true)";
   }
 
   private List<String> byVectors(String columns) {

@@ -25,6 +25,7 @@ record CsvSettings(
     boolean allText,
     List<String> nulls,
     boolean ignoreErrors,
+    boolean round,
     long sampleRows,
     Set<Notation> notations) {
   private static final int SAMPLE_ROWS = 20_480;
@@ -54,6 +55,7 @@ record CsvSettings(
             options.isSet("all_varchar"),
             options.texts("nullstr"),
             options.isSet("ignore_errors"),
+            options.isSet("round"),
             sample == null ? SAMPLE_ROWS : sample < 0 ? Long.MAX_VALUE : sample,
             notations(options));
     options.requireNoOthers();

@@ -255,7 +255,8 @@ public final class CsvTables implements FileFormat {
           throw FileFormat.missing(column.name);
         }
       }
-      return new Scan(input, chosen, settings.ignoreErrors(), new ExactValues(zone, false));
+      return new Scan(
+          input, chosen, settings.ignoreErrors(), new ExactValues(zone, settings.round()));
     }
   }
 

@@ -110,6 +110,14 @@ class FileTablesTest {
   }
 
   @Test
+  void a_value_is_rounded_only_on_request() {
+    String query =
+        "SELECT max(price) FROM read_csv('a.csv', types = {price: 'NUMERIC(3)'}, nullstr = 'NA'%s)";
+    assertEquals("22000", failure(query.formatted("")));
+    assertEquals("[2]", text(query.formatted(", round = true")));
+  }
+
+  @Test
   void lists_and_patterns_are_expanded_on_each_run() throws IOException {
     String all = "SELECT sum(id), count(extra) FROM read_csv('**/*.csv', union_by_name = true)";
     text("CREATE VIEW v AS " + all);

@@ -22,7 +22,7 @@ record FileCallParser(Tokens in, QueryParser queries) {
     in.expect("(");
     List<Expr> arguments = in.at(")") ? List.of() : in.list(this::argument);
     in.expect(")");
-    return new Expr.Call(name, arguments, at);
+    return in.ended(new Expr.Call(name, arguments, at), at);
   }
 
   private Expr argument() {

@@ -59,16 +59,19 @@ final class ExplicitText {
   private final Map<Expr, Scalar> values = new HashMap<>();
   private final List<Edit> edits = new ArrayList<>();
   private boolean binds = true;
+  private final boolean readsFiles;
 
   private ExplicitText(String sql, Use use) {
     this.sql = sql;
     this.use = use;
     spans = Parser.spans(sql, use.isExpression);
+    Binder binder = use.binder.get().observedBy(values::put);
     try {
-      use.bind.accept(use.binder.get().observedBy(values::put), sql);
+      use.bind.accept(binder, sql);
     } catch (SqlException _) {
       binds = false; // The operands of what has failed are known, and may show the remedy.
     }
+    readsFiles = binder.readsFiles();
   }
 
   static String of(String sql, Use use) {
@@ -86,6 +89,7 @@ final class ExplicitText {
     return text.rewritten(ExplicitText::conversions)
         .rewritten(ExplicitText::exponential)
         .rewritten(ExplicitText::underflow)
+        .rewritten(ExplicitText::fileCall)
         .sql;
   }
 
@@ -323,6 +327,24 @@ final class ExplicitText {
         replace(span(expr), "CAST('" + result * 0 + "' AS " + bound.type() + ")");
       }
     }
+  }
+
+  /// A file's times were fitted to their types without the option `round`.
+  private void fileCall(Expr expr) {
+    if (readsFiles
+        && expr instanceof Expr.Call call
+        && call.name().matches("read_(parquet|csv|csv_auto)|parquet_scan")
+        && call.arguments().stream().noneMatch(ExplicitText::isRounding)) {
+      int end = span(expr).end() - 1;
+      edits.add(new Edit(end, end, 0, ", round = true"));
+    }
+  }
+
+  private static boolean isRounding(Expr argument) {
+    return argument instanceof Expr.Operation option
+        && option.operands().size() == 2
+        && option.operands().getFirst() instanceof Expr.Literal name
+        && "round".equals(name.value());
   }
 
   /// Returns the value of a number as it was written, or NaN.
