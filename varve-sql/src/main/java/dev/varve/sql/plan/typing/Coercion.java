@@ -45,8 +45,6 @@ public final class Coercion {
   /// a value of any type.
   public boolean fixedParameters;
 
-  private final FunctionRegistry functions;
-
   /// Resolves a literal that names a catalog entry, or returns null.
   private final BiFunction<Scalar, SqlType, @Nullable Scalar> objectIds;
 
@@ -66,7 +64,6 @@ public final class Coercion {
       BooleanSupplier inStoredText) {
     strict = new Strictness(schema, this, inStoredText);
     this.objectIds = objectIds;
-    this.functions = functions;
     nanoseconds = new NanosecondTimes(functions);
     inferred = new ArrayList<>(parameterTypes);
   }
