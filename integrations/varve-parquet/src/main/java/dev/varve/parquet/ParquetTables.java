@@ -5,6 +5,7 @@ import dev.varve.sql.function.TableFunction.Field;
 import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.table.FileFormat;
 import dev.varve.sql.table.FileOptions;
+import dev.varve.sql.table.FileRounding;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.time.Zone;
@@ -38,7 +39,7 @@ public final class ParquetTables implements FileFormat {
       List<Found> files, FileOptions options, boolean unionByName, Runnable cancellation)
       throws IOException {
     boolean text = options.isSet("binary_as_string");
-    boolean round = options.isSet("round");
+    FileRounding rounding = options.rounding();
     options.requireNoOthers();
     Map<String, SqlType> types = new LinkedHashMap<>();
     List<Found> described = unionByName ? files : files.subList(0, 1);
@@ -64,7 +65,7 @@ public final class ParquetTables implements FileFormat {
     List<Field> columns = new ArrayList<>();
     types.forEach((name, type) -> columns.add(new Field(name, type)));
     return new Columns(
-        columns, count * files.size() / described.size(), unionByName, text, round, footers);
+        columns, count * files.size() / described.size(), unionByName, text, rounding, footers);
   }
 
   private static SqlType typeOf(Type field, ParquetRows rows) {
@@ -76,7 +77,7 @@ public final class ParquetTables implements FileFormat {
       double estimatedRows,
       boolean optional,
       boolean binaryAsText,
-      boolean round,
+      FileRounding rounding,
       Footers footers)
       implements Layout {
     @Override
@@ -174,9 +175,9 @@ public final class ParquetTables implements FileFormat {
       fields.add(field);
       boolean decodes = layout.binaryAsText && typeOf(field, rows).equals(SqlType.BYTES);
       SqlType type = decodes ? SqlType.BYTES : column.type();
-
+      boolean round = layout.rounding.covers(typeOf(field, rows), type);
       ColumnReader reader =
-          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, layout.round));
+          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, round));
       VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
       if (vector != null) {
         vectors.add(new LateColumn(vector));

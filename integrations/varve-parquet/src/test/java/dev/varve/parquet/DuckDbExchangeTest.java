@@ -174,5 +174,6 @@ class DuckDbExchangeTest {
     SqlException inexact = assertThrows(SqlException.class, () -> db.sql(query.formatted("")));
     assertTrue(inexact.reason().contains("the option round"), inexact.reason());
     assertEquals(List.of("2026-01-01 00:00:00"), db.sql(query.formatted(", round = true")));
+    assertEquals(List.of("2026-01-01 00:00:00"), db.sql(query.formatted(", round = 'times'")));
   }
 }

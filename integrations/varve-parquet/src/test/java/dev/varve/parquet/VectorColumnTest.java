@@ -141,7 +141,7 @@ class VectorColumnTest {
   }
 
   private String from() {
-    return " FROM read_parquet('" + file + "', round = true)";
+    return " FROM read_parquet('" + file + "', round = 'times')";
   }
 
   private List<String> byVectors(String columns) {

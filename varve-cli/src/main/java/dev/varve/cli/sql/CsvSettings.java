@@ -2,6 +2,7 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.input.ReadOptions;
 import dev.varve.sql.table.FileOptions;
+import dev.varve.sql.table.FileRounding;
 import dev.varve.sql.type.SqlType;
 import java.nio.charset.Charset;
 import java.util.EnumSet;
@@ -25,7 +26,7 @@ record CsvSettings(
     boolean allText,
     List<String> nulls,
     boolean ignoreErrors,
-    boolean round,
+    FileRounding rounding,
     long sampleRows,
     Set<Notation> notations) {
   private static final int SAMPLE_ROWS = 20_480;
@@ -55,7 +56,7 @@ record CsvSettings(
             options.isSet("all_varchar"),
             options.texts("nullstr"),
             options.isSet("ignore_errors"),
-            options.isSet("round"),
+            options.rounding(),
             sample == null ? SAMPLE_ROWS : sample < 0 ? Long.MAX_VALUE : sample,
             notations(options));
     options.requireNoOthers();

@@ -255,8 +255,14 @@ public final class CsvTables implements FileFormat {
           throw FileFormat.missing(column.name);
         }
       }
-      return new Scan(
-          input, chosen, settings.ignoreErrors(), new ExactValues(zone, settings.round()));
+      List<ExactValues> conversions =
+          chosen.stream()
+              .map(
+                  column ->
+                      new ExactValues(
+                          zone, settings.rounding().covers(SqlType.NULL, column.type())))
+              .toList();
+      return new Scan(input, chosen, settings.ignoreErrors(), conversions);
     }
   }
 
@@ -282,11 +288,15 @@ public final class CsvTables implements FileFormat {
     private final List<ColumnProfile> columns;
     private final int[] positions;
     private final boolean ignoreErrors;
-    private final ExactValues exact;
+    private final List<ExactValues> conversions;
     private final @Nullable Object[] values;
 
-    Scan(Input input, List<ColumnProfile> columns, boolean ignoreErrors, ExactValues exact) {
-      this.exact = exact;
+    Scan(
+        Input input,
+        List<ColumnProfile> columns,
+        boolean ignoreErrors,
+        List<ExactValues> conversions) {
+      this.conversions = conversions;
       this.input = input;
       this.columns = columns;
       this.ignoreErrors = ignoreErrors;
@@ -305,7 +315,10 @@ public final class CsvTables implements FileFormat {
                     ? null
                     : columns
                         .get(i)
-                        .convert(requireNonNull(row.values().get(at)), row.kinds().get(at), exact);
+                        .convert(
+                            requireNonNull(row.values().get(at)),
+                            row.kinds().get(at),
+                            conversions.get(i));
           }
           return values;
         } catch (SqlException e) {

@@ -115,6 +115,17 @@ class FileTablesTest {
         "SELECT max(price) FROM read_csv('a.csv', types = {price: 'NUMERIC(3)'}, nullstr = 'NA'%s)";
     assertEquals("22000", failure(query.formatted("")));
     assertEquals("[2]", text(query.formatted(", round = true")));
+    assertEquals("22023", failure(query.formatted(", round = 'some'")));
+  }
+
+  @Test
+  void numbers_stay_exact_while_times_are_rounded() throws IOException {
+    write("r.csv", "n,ts\n1.5,2025-01-01 00:00:00\n3,2025-01-01 00:00:00.000000001\n");
+    String query =
+        "SELECT n FROM read_csv('r.csv', types = ['NUMERIC(3)', 'TIMESTAMP'], round = 'times'%s)"
+            + " WHERE ts IS NOT NULL";
+    assertEquals("22000", failure(query.formatted("")));
+    assertEquals("[3]", text(query.formatted(", ignore_errors = true")));
   }
 
   @Test

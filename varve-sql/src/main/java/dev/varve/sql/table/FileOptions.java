@@ -6,6 +6,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -59,6 +60,17 @@ public final class FileOptions {
   /// Takes a boolean that is false by default.
   public boolean isSet(String... names) {
     return Boolean.TRUE.equals(flag(names));
+  }
+
+  /// Takes the option `round`.
+  public FileRounding rounding() {
+    Object value = take(Object.class, "", "round");
+    return switch (value == null ? "false" : value.toString().toLowerCase(Locale.ROOT)) {
+      case "false", "0" -> FileRounding.NONE;
+      case "true", "1" -> FileRounding.ALL;
+      case "times" -> FileRounding.TIMES;
+      default -> throw invalid("round", "must be true, false or 'times'");
+    };
   }
 
   /// Takes a string, or returns null if it is absent.

@@ -329,14 +329,14 @@ final class ExplicitText {
     }
   }
 
-  /// A file's times were fitted to their types without the option `round`.
+  /// A file's times were rounded without the option `round`, but its numbers were not.
   private void fileCall(Expr expr) {
     if (readsFiles
         && expr instanceof Expr.Call call
         && call.name().matches("read_(parquet|csv|csv_auto)|parquet_scan")
         && call.arguments().stream().noneMatch(ExplicitText::isRounding)) {
       int end = span(expr).end() - 1;
-      edits.add(new Edit(end, end, 0, ", round = true"));
+      edits.add(new Edit(end, end, 0, ", round = 'times'"));
     }
   }
 

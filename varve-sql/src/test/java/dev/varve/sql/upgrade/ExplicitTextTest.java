@@ -23,11 +23,11 @@ final class ExplicitTextTest {
   }
 
   @Test
-  void a_stored_read_of_files_still_rounds_even_if_its_file_is_missing() {
+  void a_stored_read_of_files_still_rounds_times_even_if_its_file_is_missing() {
     try (Database database = Database.inMemory();
         Session session = database.session()) {
       String former = "SELECT * FROM read_parquet('a', filename = true) a, read_csv(['b']) b";
-      String rounding = former.replace(")", ", round = true)");
+      String rounding = former.replace(")", ", round = 'times')");
       StoredQuery none = new StoredQuery(former, List.of(), false);
       assertEquals(rounding, explicit(session, former, none));
       assertEquals(rounding, explicit(session, rounding, none));
