@@ -114,6 +114,9 @@ public final class Binder {
   /// The user who runs the statement, or null for an administrator.
   final @Nullable String reader;
 
+  /// The plans of the subqueries in the `FROM` of views.
+  final List<Rel> viewSubqueries = new ArrayList<>();
+
   /// The id of the innermost view that is being expanded, or 0.
   int view;
 

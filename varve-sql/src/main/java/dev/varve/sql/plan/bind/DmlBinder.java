@@ -61,6 +61,7 @@ final class DmlBinder {
     from = new FromBinder(binder);
     outer = binder.queries().with(statement.with(), enclosing);
     named = new Target(binder, from, statement.target());
+    named.checkStrictly();
     Rel.Scan scan = named.scan;
     if (!(statement instanceof Statement.Insert)) {
       // A dump restores the totals of rows that retention has deleted.

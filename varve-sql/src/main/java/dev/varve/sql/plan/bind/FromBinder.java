@@ -64,19 +64,24 @@ final class FromBinder {
   private Source entry(Query.From from, Scope outer, List<Field> preceding) {
     return switch (from) {
       case Query.Named f -> named(f, outer);
-      case Query.Derived f ->
-          source(
-              f.alias(),
-              binder
-                  .queries()
-                  .bind(f.query(), f.lateral() ? new Scope(outer, preceding) : outer)
-                  .renamed(f.columns()));
+      case Query.Derived f -> derived(f, f.lateral() ? new Scope(outer, preceding) : outer);
       case Query.Functions f ->
           new FunctionsBinder(binder, new Scope(outer, preceding)).bind(f, this);
       case Query.Aliased f -> aliased(f, outer, preceding);
       case Query.Sampled f -> sampled(f, outer);
       case Query.Join f -> join(f, outer, preceding);
     };
+  }
+
+  private Source derived(Query.Derived subquery, Scope outer) {
+    Source source =
+        source(
+            subquery.alias(),
+            binder.queries().bind(subquery.query(), outer).renamed(subquery.columns()));
+    if (binder.view != 0) {
+      binder.viewSubqueries.add(source.plan);
+    }
+    return source;
   }
 
   Source source(Name alias, Relation relation) {

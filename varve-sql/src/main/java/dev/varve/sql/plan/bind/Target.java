@@ -50,6 +50,7 @@ final class Target {
 
   private final List<Command.RowCheck> checks = new ArrayList<>();
   private boolean hidesRows;
+  private boolean passesSubquery;
   private boolean selects;
 
   /// Whether a view above has `CASCADED CHECK OPTION`.
@@ -88,6 +89,7 @@ final class Target {
         checked = cascaded || view.checkOption() == View.CheckOption.LOCAL ? view.name() : null;
       }
     }
+    passesSubquery |= binder.viewSubqueries.stream().anyMatch(subquery -> subquery == rel);
     Rel.Scan table = binder.policies.scanOf(rel);
     if (table != null) {
       return table;
@@ -121,6 +123,13 @@ final class Target {
                 + ": it must read one table or view, without WITH, DISTINCT, grouping, windows,"
                 + " set operations or a limit")
         .at(name.position());
+  }
+
+  /// Rejects a view of a subquery in strict mode, because PostgreSQL cannot change one.
+  void checkStrictly() {
+    if (passesSubquery && binder.strict.isOn()) {
+      throw notUpdatable();
+    }
   }
 
   List<Scope.Field> fields() {
