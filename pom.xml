@@ -49,7 +49,7 @@
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Spring Boot's BOM is not imported: every build of any module would download all it names. -->
-    <springBoot.version>4.2.0</springBoot.version>
+    <springBoot.version>4.2.1</springBoot.version>
     <!-- The date of the release; it makes two builds of one commit equal byte for byte. -->
     <project.build.outputTimestamp>2027-01-01T00:00:00Z</project.build.outputTimestamp>
     <varve.lint>all,-missing-explicit-ctor,-processing,-requires-automatic,-exports,-module</varve.lint>
@@ -69,26 +69,26 @@
     <!-- Outside test data, read by acceptance tests only. -->
     <varve.shared>${maven.multiModuleProjectDirectory}/../shared</varve.shared>
 
-    <archunit.version>1.5.0</archunit.version>
-    <errorprone.version>2.50.0</errorprone.version>
+    <archunit.version>1.5.1</archunit.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <flyway.version>12.11.0</flyway.version>
-    <googleJavaFormat.version>1.37.0</googleJavaFormat.version>
+    <googleJavaFormat.version>2.0.0</googleJavaFormat.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>3.2.4</jackson.version>
-    <jline.version>4.5.0</jline.version>
+    <jackson.version>3.3.1</jackson.version>
+    <jline.version>4.7.1</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <lincheck.version>3.7</lincheck.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
     <mapdb.version>3.1.0</mapdb.version>
-    <mvstore.version>2.4.240</mvstore.version>
-    <lz4.version>1.14.1</lz4.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <mvstore.version>2.6.260</mvstore.version>
+    <lz4.version>1.17.1</lz4.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <xodus.version>2.0.1</xodus.version>
-    <zstdJni.version>1.5.7-28</zstdJni.version>
+    <zstdJni.version>1.6.0-3</zstdJni.version>
   </properties>
 
   <dependencyManagement>
@@ -177,6 +177,11 @@
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.23.0</version>
+      </dependency>
+      <dependency>
         <groupId>org.jspecify</groupId>
         <artifactId>jspecify</artifactId>
         <version>${jspecify.version}</version>
@@ -219,7 +224,7 @@
       <dependency>
         <groupId>org.xerial</groupId>
         <artifactId>sqlite-jdbc</artifactId>
-        <version>3.54.1.0</version>
+        <version>3.55.0.0</version>
       </dependency>
       <dependency>
         <groupId>org.jetbrains.lincheck</groupId>
@@ -304,6 +309,7 @@
           <version>3.16.0</version>
           <configuration>
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <showWarnings>true</showWarnings>
             <parameters>true</parameters>
             <proc>none</proc>
@@ -331,7 +337,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- Tests look inside packages; the module boundary is tested with the packaged jar. -->
             <useModulePath>false</useModulePath>
@@ -370,7 +376,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>
@@ -403,7 +409,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <executions>
             <execution>
               <!-- A module adds the goal, and appends the steps that build/FinishJar.java lists. -->
@@ -411,7 +417,7 @@
               <phase>package</phase>
               <configuration>
                 <skip>false</skip>
-                <executable>java</executable>
+                <executable>${java.home}/bin/java</executable>
                 <classpathScope>compile</classpathScope>
                 <arguments>
                   <argument>-XX:TieredStopAtLevel=1</argument>
@@ -426,30 +432,12 @@
         </plugin>
         <plugin>
           <artifactId>maven-enforcer-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
-      <plugin>
-        <!-- This goal is not marked as thread-safe, and .mvn/jvm.config hides that warning. It only
-             shares a cache of JDKs, which the parent fills before any module starts. -->
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,)</version>
-              <!-- Without a toolchain, the exec plugin would run the java on the PATH. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
@@ -461,8 +449,12 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.5,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>The build needs JDK 25 or newer; set JAVA_HOME to it.</message>
+                </requireJavaVersion>
                 <dependencyConvergence/>
                 <banDuplicatePomDependencyVersions/>
               </rules>
@@ -474,17 +466,21 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Compiles one file, to write the archive before any module reads it. -->
+            <!-- Compiles one file, to write the archive before any module reads it. The goal compile
+                 would replace the POM as this project's artifact. -->
             <id>javac-archive</id>
             <inherited>false</inherited>
             <phase>compile</phase>
             <goals>
-              <goal>compile</goal>
+              <goal>testCompile</goal>
             </goals>
             <configuration>
+              <skip>false</skip>
               <compileSourceRoots>${project.basedir}/build</compileSourceRoots>
-              <includes>Notices.java</includes>
+              <testIncludes>Notices.java</testIncludes>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
               <compilerArgs combine.children="append">
+                <arg>-Xlint:-path</arg>
                 <arg>-J-XX:+AutoCreateSharedArchive</arg>
               </compilerArgs>
             </configuration>

@@ -5,6 +5,7 @@ cd -- "$(dirname -- "${BASH_SOURCE[0]}")/.."
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 jdk=$(sh -c '. "$0" && echo "$jdk"' varve-cli/src/dist/lib/launcher.sh)
+export JAVA_HOME=$jdk
 # The launcher would otherwise build its start-up cache in the background.
 export VARVE_AOT=off
 

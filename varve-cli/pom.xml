@@ -111,7 +111,7 @@
     <dependency>
       <groupId>de.siegmar</groupId>
       <artifactId>fastcsv</artifactId>
-      <version>4.4.0</version>
+      <version>4.4.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
@@ -177,8 +177,6 @@
 
   <build>
     <plugins>
-      <!-- The jar plugin reads the module's descriptor with the JDK that Maven itself runs on, which
-           may be 17: so this one file is compiled a second time, to 17's class file format. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -189,20 +187,6 @@
               <compilerArgs combine.children="append">
                 <arg>--add-reads=dev.varve.cli=ALL-UNNAMED</arg>
               </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <release>17</release>
-              <includes>
-                <include>module-info.java</include>
-              </includes>
-              <compilerArgs combine.self="override"/>
             </configuration>
           </execution>
         </executions>
@@ -236,7 +220,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>../build/Commit.java</argument>
@@ -252,7 +236,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-classpath</argument>
                 <classpath/>
@@ -268,7 +252,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>../build/Notices.java</argument>
@@ -282,7 +266,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-assembly-plugin</artifactId>
-        <version>3.7.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>distribution</id>
@@ -395,7 +379,7 @@
                 </goals>
                 <configuration>
                   <skip>false</skip>
-                  <executable>jlink</executable>
+                  <executable>${java.home}/bin/jlink</executable>
                   <arguments>
                     <argument>-J-XX:TieredStopAtLevel=1</argument>
                     <argument>--no-header-files</argument>

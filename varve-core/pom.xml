@@ -40,27 +40,6 @@
 
   <build>
     <plugins>
-      <!-- The jar plugin reads the module's descriptor with the JDK that Maven itself runs on, which
-           may be 17: so this one file is compiled a second time, to 17's class file format. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <release>17</release>
-              <includes>
-                <include>module-info.java</include>
-              </includes>
-              <compilerArgs combine.self="override"/>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -13,7 +13,7 @@
   <description>Full-text and vector indexes for Varve SQL.</description>
 
   <properties>
-    <lucene.version>10.6.0</lucene.version>
+    <lucene.version>10.6.1</lucene.version>
   </properties>
 
   <dependencies>
@@ -95,13 +95,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- Maven on JDK 17 cannot read Lucene's module descriptors. -->
-          <legacyMode>true</legacyMode>
-        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -32,7 +32,7 @@
       <!-- The compiler reads the driver's annotations. -->
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
-      <version>3.55.1</version>
+      <version>4.5.0</version>
       <scope>provided</scope>
       <optional>true</optional>
     </dependency>

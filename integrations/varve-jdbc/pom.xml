@@ -47,7 +47,7 @@
             </goals>
             <configuration>
               <skip>false</skip>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-XX:TieredStopAtLevel=1</argument>
                 <argument>../../build/Notices.java</argument>

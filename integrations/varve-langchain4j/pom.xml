@@ -14,7 +14,7 @@
   <description>A LangChain4j embedding store on a Varve table.</description>
 
   <properties>
-    <langchain4j.version>1.24.0</langchain4j.version>
+    <langchain4j.version>1.26.0</langchain4j.version>
   </properties>
 
   <dependencies>
@@ -51,7 +51,7 @@
     <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
-      <version>4.3.0</version>
+      <version>4.4.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -102,13 +102,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <!-- Maven on JDK 17 cannot read Lucene's module descriptors. -->
-          <legacyMode>true</legacyMode>
-        </configuration>
       </plugin>
     </plugins>
   </build>

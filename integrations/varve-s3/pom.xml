@@ -14,7 +14,7 @@
   <description>Backups, log archives and data files in S3-compatible object storage.</description>
 
   <properties>
-    <aws.version>2.61.7</aws.version>
+    <aws.version>2.61.10</aws.version>
   </properties>
 
   <dependencies>

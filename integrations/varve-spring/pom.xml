@@ -63,7 +63,7 @@
       <!-- Health carries these annotations, and javac warns if it cannot find them. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
-      <version>2.21</version>
+      <version>2.23</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

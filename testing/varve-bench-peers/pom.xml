@@ -67,8 +67,13 @@
       </dependency>
       <dependency>
         <groupId>com.github.jnr</groupId>
+        <artifactId>jnr-constants</artifactId>
+        <version>0.11.4</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.jnr</groupId>
         <artifactId>jnr-ffi</artifactId>
-        <version>2.2.18</version>
+        <version>2.3.7</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -184,7 +189,7 @@
     <dependency>
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
-      <version>3.54.1.0</version>
+      <version>3.55.0.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -196,7 +201,7 @@
     <dependency>
       <groupId>org.duckdb</groupId>
       <artifactId>duckdb_jdbc</artifactId>
-      <version>2.0.0.1</version>
+      <version>2.0.1.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -215,7 +220,7 @@
       <!-- For etcd's gRPC interface. -->
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http2</artifactId>
-      <version>4.2.21.Final</version>
+      <version>4.2.22.Final</version>
       <scope>test</scope>
     </dependency>
     <dependency>

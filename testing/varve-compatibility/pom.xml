@@ -61,7 +61,7 @@
     <dependency>
       <groupId>org.tukaani</groupId>
       <artifactId>xz</artifactId>
-      <version>1.10</version>
+      <version>1.13</version>
       <scope>test</scope>
     </dependency>
     <dependency>

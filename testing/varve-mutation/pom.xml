@@ -28,7 +28,7 @@
     <dependency>
       <groupId>org.pitest</groupId>
       <artifactId>pitest-command-line</artifactId>
-      <version>1.30.2</version>
+      <version>1.31.0</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -64,7 +64,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${java.home}/bin/java</executable>
               <arguments>
                 <argument>-Dvarve.oneIn=${varve.oneIn}</argument>
                 <argument>-Dvarve.places=${varve.places}</argument>

@@ -72,10 +72,10 @@ public final class LmdbFormat implements ImportFormat {
 
   private static Env<byte[]> environment(Path path, Path data, int databases, List<EnvFlags> flags)
       throws IOException {
-    return Env.create(ByteArrayProxy.PROXY_BA)
-        .setMapSize(Files.size(data))
-        .setMaxDbs(databases)
-        .open(path.toFile(), flags.toArray(EnvFlags[]::new));
+    return Env.builder(ByteArrayProxy.PROXY_BA)
+        .mapSize(Files.size(data))
+        .maxDbs(databases)
+        .flags(flags.toArray(EnvFlags[]::new)).open(path);
   }
 
   /// Returns a check that fails once a writer could reuse pages under an unregistered reader.
@@ -98,7 +98,7 @@ public final class LmdbFormat implements ImportFormat {
   private static List<byte[]> namedDatabases(Env<byte[]> env, Runnable writeCheck) {
     List<byte[]> names = new ArrayList<>();
     try (Txn<byte[]> txn = env.txnRead()) {
-      Dbi<byte[]> main = env.openDbi(txn, null, null, false);
+      Dbi<byte[]> main = env.dbiBuilder().unnamed().nativeComparator().txn(txn).open();
       try (Cursor<byte[]> cursor = main.openCursor(txn)) {
         for (boolean stands = cursor.first(); stands; stands = cursor.next()) {
           writeCheck.run();
@@ -154,13 +154,13 @@ public final class LmdbFormat implements ImportFormat {
         }
       }
       this.txn = env.txnRead();
-      Dbi<byte[]> main = env.openDbi(txn, null, null, false);
+      Dbi<byte[]> main = env.dbiBuilder().unnamed().nativeComparator().txn(txn).open();
       long own = main.stat(txn).entries - names.size();
       if (own > 0 || names.isEmpty()) {
         sources.add(new Database("default", main, txn, own, names, writeCheck, order(main)));
       }
       for (byte[] name : names) {
-        Dbi<byte[]> named = env.openDbi(txn, name, null, false);
+        Dbi<byte[]> named = env.dbiBuilder().name(name).nativeComparator().txn(txn).open();
         String text = new String(name, StandardCharsets.UTF_8);
         sources.add(
             new Database(
@@ -177,7 +177,7 @@ public final class LmdbFormat implements ImportFormat {
     /** The database of a name, or null when an entry only looked like one. */
     private static @Nullable Dbi<byte[]> database(Env<byte[]> env, byte[] name) {
       try {
-        return env.openDbi(name);
+        return env.dbiBuilder().name(name).nativeComparator().open();
       } catch (Dbi.IncompatibleException e) {
         return null;
       }

@@ -210,10 +210,10 @@ final class FormatsTest {
   }
 
   private static Env<byte[]> lmdb(Path path, EnvFlags... flags) {
-    return Env.create(ByteArrayProxy.PROXY_BA)
-        .setMapSize(16 << 20)
-        .setMaxDbs(4)
-        .open(path.toFile(), flags);
+    return Env.builder(ByteArrayProxy.PROXY_BA)
+        .mapSize(16 << 20)
+        .maxDbs(4)
+        .flags(flags).open(path);
   }
 
   private static void fill(Env<byte[]> env, Dbi<byte[]> into) {
@@ -229,9 +229,9 @@ final class FormatsTest {
   void databases_of_lmdb_become_keyspaces() throws Exception {
     Path path = Files.createDirectory(directory.resolve("lmdb"));
     try (Env<byte[]> env = lmdb(path)) {
-      fill(env, env.openDbi("users", DbiFlags.MDB_CREATE));
-      env.openDbi("empty", DbiFlags.MDB_CREATE);
-      Dbi<byte[]> main = env.openDbi((byte[]) null);
+      fill(env, env.dbiBuilder().name("users").defaultComparator().flags(DbiFlags.MDB_CREATE).open());
+      env.dbiBuilder().name("empty").defaultComparator().flags(DbiFlags.MDB_CREATE).open();
+      Dbi<byte[]> main = env.dbiBuilder().unnamed().defaultComparator().open();
       main.put(b("own"), b("entry"));
       main.put(b("zzz"), new byte[48]);
       byte[] likeOne = new byte[48];
@@ -256,7 +256,7 @@ final class FormatsTest {
     Path file = directory.resolve("one.mdb");
     try (Env<byte[]> env = lmdb(file, EnvFlags.MDB_NOSUBDIR);
         Store store = Varve.inMemory()) {
-      fill(env, env.openDbi((byte[]) null));
+      fill(env, env.dbiBuilder().unnamed().defaultComparator().open());
       // Within one process LMDB must not open a file twice, so the copy is what is read.
       Path copy = directory.resolve("copy.mdb");
       Files.copy(file, copy);
@@ -265,7 +265,7 @@ final class FormatsTest {
     }
     Path path = Files.createDirectory(directory.resolve("twice"));
     try (Env<byte[]> env = lmdb(path)) {
-      Dbi<byte[]> many = env.openDbi("many", DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT);
+      Dbi<byte[]> many = env.dbiBuilder().name("many").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT).open();
       many.put(b("k"), b("1"));
       many.put(b("k"), b("2"));
     }

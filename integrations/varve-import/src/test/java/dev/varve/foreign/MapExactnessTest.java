@@ -37,13 +37,13 @@ final class MapExactnessTest {
   @TempDir Path path;
 
   private Env<byte[]> lmdb() {
-    return Env.create(ByteArrayProxy.PROXY_BA).setMapSize(1 << 20).setMaxDbs(2).open(path.toFile());
+    return Env.builder(ByteArrayProxy.PROXY_BA).mapSize(1 << 20).maxDbs(2).open(path);
   }
 
   @Test
   void lmdb_duplicates_leave_an_overwritten_keyspace_intact() throws Exception {
     try (Env<byte[]> env = lmdb()) {
-      Dbi<byte[]> dbi = env.openDbi("a", DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT);
+      Dbi<byte[]> dbi = env.dbiBuilder().name("a").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT).open();
       dbi.put(bytes("k"), bytes("1"));
       dbi.put(bytes("k"), bytes("2"));
     }
@@ -76,7 +76,7 @@ final class MapExactnessTest {
 
   private void writeLmdb() {
     try (Env<byte[]> env = lmdb()) {
-      env.openDbi("a", DbiFlags.MDB_CREATE, DbiFlags.MDB_INTEGERKEY).put(new byte[4], bytes("v"));
+      env.dbiBuilder().name("a").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_INTEGERKEY).open().put(new byte[4], bytes("v"));
     }
   }
 

@@ -79,10 +79,10 @@ final class LmdbStore implements OrderedStore, TransactionalStore {
       throw new UncheckedIOException(e);
     }
     env =
-        Env.create()
-            .setMapSize(Math.max(MAP_BYTES_MIN, settings.entries() * MAP_BYTES_EACH))
-            .open(directory.toFile(), flags.toArray(EnvFlags[]::new));
-    dbi = env.openDbi("bench".getBytes(UTF_8), DbiFlags.MDB_CREATE);
+        Env.builder()
+            .mapSize(Math.max(MAP_BYTES_MIN, settings.entries() * MAP_BYTES_EACH))
+            .flags(flags.toArray(EnvFlags[]::new)).open(directory);
+    dbi = env.dbiBuilder().name("bench".getBytes(UTF_8)).defaultComparator().flags(DbiFlags.MDB_CREATE).open();
   }
 
   private Txn<ByteBuffer> reader() {
