@@ -121,11 +121,10 @@ final class HouseRules {
                   }
                   origin.getDirectDependenciesFromSelf().stream()
                       .filter(dependency -> type.test(dependency.getTargetClass()))
-                      .forEach(
-                          dependency ->
-                              events.add(
-                                  SimpleConditionEvent.violated(
-                                      dependency, dependency.getDescription())));
+                      .forEach(dependency ->
+                          events.add(
+                              SimpleConditionEvent.violated(
+                                  dependency, dependency.getDescription())));
                 }
               })
           .because(instead);
@@ -244,11 +243,10 @@ final class HouseRules {
 
   private static boolean restoresOwnStatus(JavaAccess<?> interrupt) {
     return interrupt.getOriginOwner().getMethodCallsFromSelf().stream()
-        .anyMatch(
-            call ->
-                call.getTarget().getName().equals("currentThread")
-                    && call.getOrigin().equals(interrupt.getOrigin())
-                    && call.getLineNumber() == interrupt.getLineNumber());
+        .anyMatch(call ->
+            call.getTarget().getName().equals("currentThread")
+                && call.getOrigin().equals(interrupt.getOrigin())
+                && call.getLineNumber() == interrupt.getLineNumber());
   }
 
   static final Ban CONSOLE =
@@ -338,11 +336,10 @@ final class HouseRules {
               public void check(JavaClass origin, ConditionEvents events) {
                 origin.getDirectDependenciesFromSelf().stream()
                     .filter(d -> d.getTargetClass().getPackageName().startsWith(ROOT))
-                    .filter(
-                        d ->
-                            !mayUse(
-                                inside(origin.getPackageName()),
-                                inside(d.getTargetClass().getPackageName())))
+                    .filter(d ->
+                        !mayUse(
+                            inside(origin.getPackageName()),
+                            inside(d.getTargetClass().getPackageName())))
                     .forEach(d -> events.add(SimpleConditionEvent.violated(d, d.getDescription())));
               }
             })

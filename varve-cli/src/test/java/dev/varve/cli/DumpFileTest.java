@@ -97,12 +97,10 @@ final class DumpFileTest {
             "1\t\\N\n1\t\\N\n\\.\n", "23505",
             "1\t7\n\\.\n", "23503",
             "1\t\\N\n", "the script ends before")
-        .forEach(
-            (data, message) -> {
-              Ran ran = run("COPY t FROM stdin;\n" + data);
-              assertTrue(
-                  ran.code() == ExitCode.USAGE && ran.err().contains(message), ran.toString());
-            });
+        .forEach((data, message) -> {
+          Ran ran = run("COPY t FROM stdin;\n" + data);
+          assertTrue(ran.code() == ExitCode.USAGE && ran.err().contains(message), ran.toString());
+        });
     assertEquals(List.of("{\"count\":0}"), run("SELECT count(*) FROM t").lines());
   }
 

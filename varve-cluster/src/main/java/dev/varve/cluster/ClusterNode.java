@@ -273,22 +273,21 @@ public final class ClusterNode implements AutoCloseable {
     service.checkCorruption();
     sharding.mover.tick();
     ShardStore first = replicas.first().data();
-    replicas.forEachOpen(
-        replica -> {
-          membership(replica).tick(first.layout(), first.members(), status.formation().version());
-          if (status.formation().version() > 1) {
-            replica.stopSavingCheckpoints();
-          }
-          replica.tick(
-              replica.leads()
-                  && peers.recent().stream()
-                      .flatMap(report -> report.group(replica.shard()).stream())
-                      .anyMatch(group -> !group.fresh()),
-              peers.recent().stream()
-                  .filter(report -> report.group(replica.shard()).isPresent())
-                  .map(Report::quota)
-                  .toList());
-        });
+    replicas.forEachOpen(replica -> {
+      membership(replica).tick(first.layout(), first.members(), status.formation().version());
+      if (status.formation().version() > 1) {
+        replica.stopSavingCheckpoints();
+      }
+      replica.tick(
+          replica.leads()
+              && peers.recent().stream()
+                  .flatMap(report -> report.group(replica.shard()).stream())
+                  .anyMatch(group -> !group.fresh()),
+          peers.recent().stream()
+              .filter(report -> report.group(replica.shard()).isPresent())
+              .map(Report::quota)
+              .toList());
+    });
   }
 
   /// Synchronized, so that no earlier report follows the one that announces a stop.

@@ -159,11 +159,10 @@ public final class NodeDirectory {
       Disk.rename(found(source, settings, key, nodes), root);
     }
     Disk.list(parent).stream()
-        .filter(
-            file ->
-                String.valueOf(file.getFileName())
-                    .matches(
-                        "CATALOG|DATAKEY|LOCK|log-[\\d-]+\\.seg|ks-[\\d-]+\\.(snap|manifest|sst|blob|heap|map)"))
+        .filter(file ->
+            String.valueOf(file.getFileName())
+                .matches(
+                    "CATALOG|DATAKEY|LOCK|log-[\\d-]+\\.seg|ks-[\\d-]+\\.(snap|manifest|sst|blob|heap|map)"))
         .forEach(Disk::delete);
   }
 

@@ -80,17 +80,16 @@ record Report(
     Member member = Member.parse(in.text());
     String leader = in.text();
     List<Group> groups =
-        in.list(
-            () ->
-                new Group(
-                    in.integer(),
-                    in.integer(),
-                    in.flag(),
-                    in.number(),
-                    in.number(),
-                    in.number(),
-                    in.number(),
-                    in.flag() ? readLead(in) : null));
+        in.list(() ->
+            new Group(
+                in.integer(),
+                in.integer(),
+                in.flag(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.number(),
+                in.flag() ? readLead(in) : null));
     // A node of cluster version 1 neither writes nor reads the rest.
     return in.hasMore()
         ? new Report(

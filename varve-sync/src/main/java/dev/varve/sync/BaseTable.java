@@ -146,11 +146,10 @@ record BaseTable(Statements statements, Shape shape) {
     Table table = require(schema);
     int[] positions = positions(schema, table);
     return IntStream.range(0, positions.length)
-        .mapToObj(
-            i ->
-                positions[i] < 0
-                    ? type(schema, shape.fields().get(i))
-                    : Shape.sent(table.columns().get(positions[i]).type()))
+        .mapToObj(i ->
+            positions[i] < 0
+                ? type(schema, shape.fields().get(i))
+                : Shape.sent(table.columns().get(positions[i]).type()))
         .toList();
   }
 

@@ -141,10 +141,9 @@ public final class Sync implements AutoCloseable {
           sender.discover();
           catchUp(sender.tables);
           List<TableStatus> tables = status();
-          sender.discovery.problems.forEach(
-              (table, problem) -> {
-                throw new SyncException("cannot sync " + table + ": " + problem);
-              });
+          sender.discovery.problems.forEach((table, problem) -> {
+            throw new SyncException("cannot sync " + table + ": " + problem);
+          });
           for (TableStatus table : tables) {
             if (table.rejected() > 0 && table.incoming()) {
               throw new SyncException(

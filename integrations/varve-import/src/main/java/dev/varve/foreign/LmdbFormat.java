@@ -75,7 +75,8 @@ public final class LmdbFormat implements ImportFormat {
     return Env.builder(ByteArrayProxy.PROXY_BA)
         .mapSize(Files.size(data))
         .maxDbs(databases)
-        .flags(flags.toArray(EnvFlags[]::new)).open(path);
+        .flags(flags.toArray(EnvFlags[]::new))
+        .open(path);
   }
 
   /// Returns a check that fails once a writer could reuse pages under an unregistered reader.

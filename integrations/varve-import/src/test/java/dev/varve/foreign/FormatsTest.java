@@ -210,10 +210,7 @@ final class FormatsTest {
   }
 
   private static Env<byte[]> lmdb(Path path, EnvFlags... flags) {
-    return Env.builder(ByteArrayProxy.PROXY_BA)
-        .mapSize(16 << 20)
-        .maxDbs(4)
-        .flags(flags).open(path);
+    return Env.builder(ByteArrayProxy.PROXY_BA).mapSize(16 << 20).maxDbs(4).flags(flags).open(path);
   }
 
   private static void fill(Env<byte[]> env, Dbi<byte[]> into) {
@@ -229,7 +226,9 @@ final class FormatsTest {
   void databases_of_lmdb_become_keyspaces() throws Exception {
     Path path = Files.createDirectory(directory.resolve("lmdb"));
     try (Env<byte[]> env = lmdb(path)) {
-      fill(env, env.dbiBuilder().name("users").defaultComparator().flags(DbiFlags.MDB_CREATE).open());
+      fill(
+          env,
+          env.dbiBuilder().name("users").defaultComparator().flags(DbiFlags.MDB_CREATE).open());
       env.dbiBuilder().name("empty").defaultComparator().flags(DbiFlags.MDB_CREATE).open();
       Dbi<byte[]> main = env.dbiBuilder().unnamed().defaultComparator().open();
       main.put(b("own"), b("entry"));
@@ -265,7 +264,12 @@ final class FormatsTest {
     }
     Path path = Files.createDirectory(directory.resolve("twice"));
     try (Env<byte[]> env = lmdb(path)) {
-      Dbi<byte[]> many = env.dbiBuilder().name("many").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT).open();
+      Dbi<byte[]> many =
+          env.dbiBuilder()
+              .name("many")
+              .defaultComparator()
+              .flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT)
+              .open();
       many.put(b("k"), b("1"));
       many.put(b("k"), b("2"));
     }
@@ -394,18 +398,15 @@ final class FormatsTest {
 
   private static void xodus(Path path) {
     Environment environment = Environments.newInstance(path.toFile());
-    environment.executeInTransaction(
-        txn -> {
-          var users = environment.openStore("users", StoreConfig.WITHOUT_DUPLICATES, txn);
-          for (int i = 0; i < ENTRIES; i++) {
-            boolean _ =
-                users.put(txn, new ArrayByteIterable(key(i)), new ArrayByteIterable(value(i)));
-          }
-          var tries =
-              environment.openStore("tries", StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING, txn);
-          boolean _ =
-              tries.put(txn, new ArrayByteIterable(b("k")), StringBinding.stringToEntry("v"));
-        });
+    environment.executeInTransaction(txn -> {
+      var users = environment.openStore("users", StoreConfig.WITHOUT_DUPLICATES, txn);
+      for (int i = 0; i < ENTRIES; i++) {
+        boolean _ = users.put(txn, new ArrayByteIterable(key(i)), new ArrayByteIterable(value(i)));
+      }
+      var tries =
+          environment.openStore("tries", StoreConfig.WITHOUT_DUPLICATES_WITH_PREFIXING, txn);
+      boolean _ = tries.put(txn, new ArrayByteIterable(b("k")), StringBinding.stringToEntry("v"));
+    });
     environment.close();
   }
 

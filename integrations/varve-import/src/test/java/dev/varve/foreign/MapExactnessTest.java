@@ -43,7 +43,12 @@ final class MapExactnessTest {
   @Test
   void lmdb_duplicates_leave_an_overwritten_keyspace_intact() throws Exception {
     try (Env<byte[]> env = lmdb()) {
-      Dbi<byte[]> dbi = env.dbiBuilder().name("a").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT).open();
+      Dbi<byte[]> dbi =
+          env.dbiBuilder()
+              .name("a")
+              .defaultComparator()
+              .flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_DUPSORT)
+              .open();
       dbi.put(bytes("k"), bytes("1"));
       dbi.put(bytes("k"), bytes("2"));
     }
@@ -76,7 +81,12 @@ final class MapExactnessTest {
 
   private void writeLmdb() {
     try (Env<byte[]> env = lmdb()) {
-      env.dbiBuilder().name("a").defaultComparator().flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_INTEGERKEY).open().put(new byte[4], bytes("v"));
+      env.dbiBuilder()
+          .name("a")
+          .defaultComparator()
+          .flags(DbiFlags.MDB_CREATE, DbiFlags.MDB_INTEGERKEY)
+          .open()
+          .put(new byte[4], bytes("v"));
     }
   }
 

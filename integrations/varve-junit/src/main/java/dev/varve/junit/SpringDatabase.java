@@ -75,12 +75,11 @@ record SpringDatabase(List<String> scripts) implements ContextCustomizer {
             : Stream.of(all)
                 .filter(each -> all.length == 1 || beans.getBeanDefinition(each).isPrimary())
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        new IllegalStateException(
-                            "@VarveTest replaces the primary data source; mark one of "
-                                + List.of(all)
-                                + " with @Primary"));
+                .orElseThrow(() ->
+                    new IllegalStateException(
+                        "@VarveTest replaces the primary data source; mark one of "
+                            + List.of(all)
+                            + " with @Primary"));
     if (all.length > 0) {
       beans.removeBeanDefinition(name);
     }

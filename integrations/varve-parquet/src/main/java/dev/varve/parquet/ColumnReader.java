@@ -103,12 +103,10 @@ final class ColumnReader {
     List<String> names = members.stream().map(Type::getName).toList();
     return (names.equals(List.of("x", "y")) || names.equals(List.of("x", "y", "z")))
         && members.stream()
-            .allMatch(
-                member ->
-                    member.isPrimitive()
-                        && !member.isRepetition(Type.Repetition.REPEATED)
-                        && member.asPrimitiveType().getPrimitiveTypeName()
-                            == PrimitiveTypeName.DOUBLE);
+            .allMatch(member ->
+                member.isPrimitive()
+                    && !member.isRepetition(Type.Repetition.REPEATED)
+                    && member.asPrimitiveType().getPrimitiveTypeName() == PrimitiveTypeName.DOUBLE);
   }
 
   private static Point point(Group struct) {

@@ -77,24 +77,20 @@ class StarterTest {
     application
         .withPropertyValues(
             "varve.options.memory=48MiB", "spring.datasource.hikari.maximum-pool-size=3")
-        .run(
-            context -> {
-              context.getBean(JdbcTemplate.class).execute("CREATE TABLE t AS SELECT 7 AS n");
-              assertThat(context.getBean(Squares.class).of(3)).isEqualTo(9);
-              assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(3);
-            });
-    int calls = Squares.CALLS.get();
-    application.run(
-        context -> {
-          assertThat(
-                  context.getBean(JdbcTemplate.class).queryForList("SELECT n FROM t", Long.class))
-              .containsExactly(7L);
+        .run(context -> {
+          context.getBean(JdbcTemplate.class).execute("CREATE TABLE t AS SELECT 7 AS n");
           assertThat(context.getBean(Squares.class).of(3)).isEqualTo(9);
-          assertThat(Squares.CALLS).hasValue(calls);
-          assertThat(context.getBean(CacheManager.class).getCacheNames())
-              .containsExactly("squares");
-          assertThat(context.getBean(Store.class).options().memory().bytes()).isEqualTo(48 << 20);
+          assertThat(context.getBean(HikariDataSource.class).getMaximumPoolSize()).isEqualTo(3);
         });
+    int calls = Squares.CALLS.get();
+    application.run(context -> {
+      assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT n FROM t", Long.class))
+          .containsExactly(7L);
+      assertThat(context.getBean(Squares.class).of(3)).isEqualTo(9);
+      assertThat(Squares.CALLS).hasValue(calls);
+      assertThat(context.getBean(CacheManager.class).getCacheNames()).containsExactly("squares");
+      assertThat(context.getBean(Store.class).options().memory().bytes()).isEqualTo(48 << 20);
+    });
   }
 
   @Test
@@ -119,12 +115,11 @@ class StarterTest {
         new String[] {"directroy=x", "options.memroy=1GiB", "cache.time-to-live=0s"}) {
       memory
           .withPropertyValues("varve." + bad)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasStackTraceContaining(
-                          bad.startsWith("cache") ? "positive" : bad.replaceAll(".*\\.|=.*", "")));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasStackTraceContaining(
+                      bad.startsWith("cache") ? "positive" : bad.replaceAll(".*\\.|=.*", "")));
     }
   }
 
@@ -136,24 +131,22 @@ class StarterTest {
         .withUserConfiguration(Squares.class)
         .withPropertyValues(
             "spring.datasource.url=jdbc:varve:mem:other", "spring.cache.type=simple")
-        .run(
-            context -> {
-              assertThat(context.getBean(Store.class)).isSameAs(own);
-              assertThat(context).doesNotHaveBean(VarveCacheManager.class);
-              assertThat(context.getBean(HikariDataSource.class).getJdbcUrl()).endsWith("other");
-            });
+        .run(context -> {
+          assertThat(context.getBean(Store.class)).isSameAs(own);
+          assertThat(context).doesNotHaveBean(VarveCacheManager.class);
+          assertThat(context.getBean(HikariDataSource.class).getJdbcUrl()).endsWith("other");
+        });
   }
 
   @Test
   void without_properties_the_store_is_in_memory_and_caches_stay_as_they_are() {
     plain
         .withUserConfiguration(Squares.class)
-        .run(
-            context -> {
-              assertThat(context).doesNotHaveBean(VarveCacheManager.class);
-              assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
-              assertThat(product(context)).isEqualTo("PostgreSQL");
-            });
+        .run(context -> {
+          assertThat(context).doesNotHaveBean(VarveCacheManager.class);
+          assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
+          assertThat(product(context)).isEqualTo("PostgreSQL");
+        });
   }
 
   @Test
@@ -195,12 +188,10 @@ class StarterTest {
                 "org.flywaydb",
                 "org.quartz",
                 "org.springframework.batch"));
-    few.run(
-        context -> {
-          assertThat(product(context)).isEqualTo("PostgreSQL");
-          assertThat(context.getEnvironment().getProperty("spring.sql.init.mode"))
-              .isEqualTo("always");
-        });
+    few.run(context -> {
+      assertThat(product(context)).isEqualTo("PostgreSQL");
+      assertThat(context.getEnvironment().getProperty("spring.sql.init.mode")).isEqualTo("always");
+    });
     few.withPropertyValues("varve.product=varve")
         .run(context -> assertThat(product(context)).isEqualTo("Varve"));
     memory.run(context -> assertThat(product(context)).isEqualTo("PostgreSQL"));
@@ -216,13 +207,12 @@ class StarterTest {
   void health_and_metrics_are_optional() {
     memory
         .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterBinder.class))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(Store.class)
-                    .doesNotHaveBean("varveHealthIndicator")
-                    .doesNotHaveBean("varveMetrics")
-                    .doesNotHaveBean(CacheManager.class));
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(Store.class)
+                .doesNotHaveBean("varveHealthIndicator")
+                .doesNotHaveBean("varveMetrics")
+                .doesNotHaveBean(CacheManager.class));
   }
 
   @Test
@@ -230,27 +220,25 @@ class StarterTest {
     FaultFileSystem files = new FaultFileSystem(new MemoryFileSystem());
     plain
         .withBean(Store.class, () -> Varve.builder(Path.of("/store")).fileSystem(files).open())
-        .run(
-            context -> {
-              Store store = context.getBean(Store.class);
-              HealthIndicator health =
-                  context.getBean("varveHealthIndicator", HealthIndicator.class);
-              SimpleMeterRegistry registry = new SimpleMeterRegistry();
-              context.getBean(VarveMetrics.class).bindTo(registry);
-              var keyspace = store.keyspace("k");
-              double before = registry.get("varve.store.commits").functionCounter().count();
-              keyspace.put(new byte[1], new byte[1]);
-              assertThat(registry.get("varve.store.commits").functionCounter().count())
-                  .isGreaterThan(before);
-              assertThat(health.health().getStatus()).isEqualTo(Status.UP);
+        .run(context -> {
+          Store store = context.getBean(Store.class);
+          HealthIndicator health = context.getBean("varveHealthIndicator", HealthIndicator.class);
+          SimpleMeterRegistry registry = new SimpleMeterRegistry();
+          context.getBean(VarveMetrics.class).bindTo(registry);
+          var keyspace = store.keyspace("k");
+          double before = registry.get("varve.store.commits").functionCounter().count();
+          keyspace.put(new byte[1], new byte[1]);
+          assertThat(registry.get("varve.store.commits").functionCounter().count())
+              .isGreaterThan(before);
+          assertThat(health.health().getStatus()).isEqualTo(Status.UP);
 
-              files.with(
-                  FaultRule.when(FaultRule.kind(FileOperation.Kind.SYNC, FileOperation.Kind.FORCE))
-                      .then(new Fault.SyncFails(SyncFailure.PAGES_REVERTED)));
-              assertThatThrownBy(() -> keyspace.put(new byte[1], new byte[1])).isNotNull();
-              assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
-              assertThat(registry.get("varve.store.failed").gauge().value()).isEqualTo(1);
-            });
+          files.with(
+              FaultRule.when(FaultRule.kind(FileOperation.Kind.SYNC, FileOperation.Kind.FORCE))
+                  .then(new Fault.SyncFails(SyncFailure.PAGES_REVERTED)));
+          assertThatThrownBy(() -> keyspace.put(new byte[1], new byte[1])).isNotNull();
+          assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
+          assertThat(registry.get("varve.store.failed").gauge().value()).isEqualTo(1);
+        });
   }
 
   @Test
@@ -269,22 +257,20 @@ class StarterTest {
   void the_url_of_the_pool_selects_the_database(@TempDir Path directory) {
     plain
         .withPropertyValues("spring.datasource.hikari.jdbcUrl=jdbc:varve:" + directory)
-        .run(
-            context -> {
-              context.getBean(JdbcTemplate.class).execute("CREATE TABLE t (n int)");
-              assertThat(directory).isNotEmptyDirectory();
-              assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isNull();
-            });
+        .run(context -> {
+          context.getBean(JdbcTemplate.class).execute("CREATE TABLE t (n int)");
+          assertThat(directory).isNotEmptyDirectory();
+          assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isNull();
+        });
   }
 
   @Test
   void an_excluded_data_source_is_not_created() {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(VarveAutoConfiguration.class))
-        .withInitializer(
-            context ->
-                ConditionEvaluationReport.get(context.getBeanFactory())
-                    .recordExclusions(List.of(DataSourceAutoConfiguration.class.getName())))
+        .withInitializer(context ->
+            ConditionEvaluationReport.get(context.getBeanFactory())
+                .recordExclusions(List.of(DataSourceAutoConfiguration.class.getName())))
         .run(context -> assertThat(context).doesNotHaveBean(DataSource.class));
   }
 
@@ -292,20 +278,17 @@ class StarterTest {
   void a_variable_named_varve_is_ignored() {
     plain
         .withUserConfiguration(Caching.class)
-        .withInitializer(
-            context ->
-                context
-                    .getEnvironment()
-                    .getPropertySources()
-                    .addFirst(
-                        new SystemEnvironmentPropertySource(
-                            "systemEnvironment",
-                            Map.of("VARVE", "bin/varve", "VARVE_OPTS", "-ea"))))
-        .run(
-            context ->
-                assertThat(context)
-                    .hasSingleBean(Store.class)
-                    .doesNotHaveBean(VarveCacheManager.class));
+        .withInitializer(context ->
+            context
+                .getEnvironment()
+                .getPropertySources()
+                .addFirst(
+                    new SystemEnvironmentPropertySource(
+                        "systemEnvironment", Map.of("VARVE", "bin/varve", "VARVE_OPTS", "-ea"))))
+        .run(context ->
+            assertThat(context)
+                .hasSingleBean(Store.class)
+                .doesNotHaveBean(VarveCacheManager.class));
   }
 
   @Test
@@ -314,15 +297,14 @@ class StarterTest {
         List.of("varve.pgjdbc=true", "spring.datasource.url=jdbc:varve:pg:mem:starter")) {
       plain
           .withPropertyValues(choice)
-          .run(
-              context -> {
-                assertThat(
-                        context
-                            .getBean(JdbcTemplate.class)
-                            .queryForObject("SHOW varve.strict", String.class))
-                    .isEqualTo("on");
-                assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
-              });
+          .run(context -> {
+            assertThat(
+                    context
+                        .getBean(JdbcTemplate.class)
+                        .queryForObject("SHOW varve.strict", String.class))
+                .isEqualTo("on");
+            assertThat(context.getEnvironment().getProperty(DDL_AUTO)).isEqualTo("create-drop");
+          });
     }
   }
 }

@@ -73,11 +73,10 @@ final class ColumnProfile {
     structure = declared == null ? new Structure(settings.vectors()) : null;
     isDecimalGiven = allowed.stream().filter(Notation::isNumber).count() == 1;
     allowed.stream()
-        .filter(
-            n ->
-                declared == null
-                    || (declared.isNumeric() && n.isNumber())
-                    || (declared.isDateTime() && n.isDate()))
+        .filter(n ->
+            declared == null
+                || (declared.isNumeric() && n.isNumber())
+                || (declared.isDateTime() && n.isDate()))
         .map(Reading::new)
         .forEach(readings::add);
   }

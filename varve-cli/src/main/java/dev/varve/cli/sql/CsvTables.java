@@ -201,11 +201,10 @@ public final class CsvTables implements FileFormat {
     private ColumnProfile profile(String name) {
       SqlType declared =
           settings.types().entrySet().stream()
-              .filter(
-                  t ->
-                      t.getKey() instanceof String key
-                          ? key.equalsIgnoreCase(name)
-                          : t.getKey().equals(profiles.size()))
+              .filter(t ->
+                  t.getKey() instanceof String key
+                      ? key.equalsIgnoreCase(name)
+                      : t.getKey().equals(profiles.size()))
               .map(Map.Entry::getValue)
               .findFirst()
               .orElse(settings.allText() ? SqlType.TEXT : null);
@@ -257,10 +256,8 @@ public final class CsvTables implements FileFormat {
       }
       List<ExactValues> conversions =
           chosen.stream()
-              .map(
-                  column ->
-                      new ExactValues(
-                          zone, settings.rounding().covers(SqlType.NULL, column.type())))
+              .map(column ->
+                  new ExactValues(zone, settings.rounding().covers(SqlType.NULL, column.type())))
               .toList();
       return new Scan(input, chosen, settings.ignoreErrors(), conversions);
     }

@@ -94,13 +94,10 @@ final class RemoteSqlTest {
         new RemoteSql(() -> RespClient.connect("127.0.0.1", server.port()), null, "")) {
       session.execute("BEGIN").close();
       CompletableFuture<SqlException> failure =
-          CompletableFuture.supplyAsync(
-              () ->
-                  assertThrows(
-                      SqlException.class,
-                      () ->
-                          session.execute(
-                              "SELECT count(*) FROM generate_series(1, 1000000000000)")));
+          CompletableFuture.supplyAsync(() ->
+              assertThrows(
+                  SqlException.class,
+                  () -> session.execute("SELECT count(*) FROM generate_series(1, 1000000000000)")));
       while (!failure.isDone()) {
         session.cancel();
         Thread.sleep(20);

@@ -115,31 +115,29 @@ public final class Network implements AutoCloseable {
   /// Replaces all connections, so that none outlives the key that authenticated it. Requests in
   /// flight have `grace` to finish on the old ones.
   public void renewConnections(Duration grace) {
-    loop.execute(
-        () -> {
-          List<Link> replaced = List.copyOf(links.values());
-          List<Caller> accepted = List.copyOf(callers);
-          draining.addAll(replaced);
-          links.replaceAll((target, old) -> open(target).succeeding(old));
-          var _ =
-              loop.schedule(
-                  () -> {
-                    replaced.forEach(Link::close);
-                    replaced.forEach(draining::remove);
-                    accepted.forEach(Caller::close);
-                  },
-                  limits.stretch(grace).toNanos(),
-                  TimeUnit.NANOSECONDS);
-        });
+    loop.execute(() -> {
+      List<Link> replaced = List.copyOf(links.values());
+      List<Caller> accepted = List.copyOf(callers);
+      draining.addAll(replaced);
+      links.replaceAll((target, old) -> open(target).succeeding(old));
+      var _ =
+          loop.schedule(
+              () -> {
+                replaced.forEach(Link::close);
+                replaced.forEach(draining::remove);
+                accepted.forEach(Caller::close);
+              },
+              limits.stretch(grace).toNanos(),
+              TimeUnit.NANOSECONDS);
+    });
   }
 
   /// Closes the connections to an address, so that its name is resolved again.
   public void disconnect(Address peer) {
-    loop.execute(
-        () ->
-            Stream.of(Lane.values())
-                .flatMap(lane -> Stream.ofNullable(links.get(new Target(peer, lane))))
-                .forEach(Link::close));
+    loop.execute(() ->
+        Stream.of(Lane.values())
+            .flatMap(lane -> Stream.ofNullable(links.get(new Target(peer, lane))))
+            .forEach(Link::close));
   }
 
   /// Records where a replica is now.
@@ -191,12 +189,11 @@ public final class Network implements AutoCloseable {
         each.expire();
       }
     }
-    links.forEach(
-        (target, link) -> {
-          if (link.isSpent(now)) {
-            discard(target, now);
-          }
-        });
+    links.forEach((target, link) -> {
+      if (link.isSpent(now)) {
+        discard(target, now);
+      }
+    });
   }
 
   /// Only the control lane is never idle, so it also reveals that the others are dead.
@@ -282,13 +279,12 @@ public final class Network implements AutoCloseable {
     } catch (RejectedExecutionException e) {
       response.completeExceptionally(e);
     }
-    return response.thenApply(
-        message -> {
-          if (message instanceof Any result) {
-            return result.getValue().toByteArray();
-          }
-          throw new IllegalStateException(peer + " failed: " + ((StringValue) message).getValue());
-        });
+    return response.thenApply(message -> {
+      if (message instanceof Any result) {
+        return result.getValue().toByteArray();
+      }
+      throw new IllegalStateException(peer + " failed: " + ((StringValue) message).getValue());
+    });
   }
 
   /// Gives local work the time limit of a call: it times out unless it may be waiting for a slow

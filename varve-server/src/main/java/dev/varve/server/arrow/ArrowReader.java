@@ -183,10 +183,9 @@ public final class ArrowReader implements CopyRows {
     InputField field =
         allFields.stream()
             .filter(each -> each.codes != null && each.codes.id() == id)
-            .reduce(
-                (_, _) -> {
-                  throw unsupported("Arrow fields that share a dictionary");
-                })
+            .reduce((_, _) -> {
+              throw unsupported("Arrow fields that share a dictionary");
+            })
             .orElseThrow(() -> invalid("a dictionary belongs to no field"));
     if (!batch.isDelta() && dictionaries.remove(id) != null) {
       context.charge(-dictionaryBytes.getOrDefault(id, 0L));

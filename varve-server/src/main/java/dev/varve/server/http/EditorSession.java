@@ -79,18 +79,17 @@ final class EditorSession implements Leases.Resource {
   /// Runs statements until one fails, and returns the first rows of the last result set.
   synchronized SqlPage run(String script) {
     closeResult();
-    return reply(
-        page -> {
-          if (Splitter.isSingle(script)) {
-            page.execute(script, 0, true);
-            return;
-          }
-          for (Splitter statements = new Splitter(script); statements.hasNext(); ) {
-            page.start = 0; // The splitter's errors count from the start of the script.
-            String text = statements.next();
-            page.execute(text, statements.offset(), !statements.hasNext());
-          }
-        });
+    return reply(page -> {
+      if (Splitter.isSingle(script)) {
+        page.execute(script, 0, true);
+        return;
+      }
+      for (Splitter statements = new Splitter(script); statements.hasNext(); ) {
+        page.start = 0; // The splitter's errors count from the start of the script.
+        String text = statements.next();
+        page.execute(text, statements.offset(), !statements.hasNext());
+      }
+    });
   }
 
   synchronized SqlPage next() {
@@ -98,12 +97,11 @@ final class EditorSession implements Leases.Resource {
     if (open == null) {
       throw new Rejection(410, "the result is closed; run the statement again");
     }
-    return reply(
-        page -> {
-          sql.resume(cancellation);
-          sql.activity().startRequest(statement);
-          page.read(open);
-        });
+    return reply(page -> {
+      sql.resume(cancellation);
+      sql.activity().startRequest(statement);
+      page.read(open);
+    });
   }
 
   private SqlPage reply(Consumer<PageBuilder> work) {

@@ -110,11 +110,10 @@ public final class HttpListener implements AutoCloseable {
     var _ =
         channel
             .closeFuture()
-            .addListener(
-                _ -> {
-                  peers.remove(address);
-                  service.stats().httpConnections.decrementAndGet();
-                });
+            .addListener(_ -> {
+              peers.remove(address);
+              service.stats().httpConnections.decrementAndGet();
+            });
     if (tls != null) {
       channel.pipeline().addLast(tls.http().newHandler(channel.alloc()));
     }

@@ -154,9 +154,8 @@ public final class Maintenance implements Executor, AutoCloseable {
             : (int) TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
     if (store.lastSequence() != archived || files != archivedFiles) {
       archived =
-          whileNotArchiving(
-                  () ->
-                      shown("ARCHIVE", hasTime, listener -> store.archiveLog(directory, listener)))
+          whileNotArchiving(() ->
+                  shown("ARCHIVE", hasTime, listener -> store.archiveLog(directory, listener)))
               .sequenceNumber();
       archivedFiles = files;
     }
@@ -224,11 +223,10 @@ public final class Maintenance implements Executor, AutoCloseable {
   @Override
   public void execute(Runnable request) {
     requests.incrementAndGet();
-    thread.execute(
-        () -> {
-          requests.decrementAndGet();
-          request.run();
-        });
+    thread.execute(() -> {
+      requests.decrementAndGet();
+      request.run();
+    });
   }
 
   /// Adds a backup to the subdirectory `name` of `backup-dir`.
@@ -339,11 +337,10 @@ public final class Maintenance implements Executor, AutoCloseable {
       String command, ProgressListener listener, Function<ProgressListener, T> work) {
     tasks.put(command, new Task(command, new Progress("running", "bytes", 0, -1, Duration.ZERO)));
     try {
-      return work.apply(
-          progress -> {
-            tasks.put(command, new Task(command, progress));
-            return listener.onProgress(progress);
-          });
+      return work.apply(progress -> {
+        tasks.put(command, new Task(command, progress));
+        return listener.onProgress(progress);
+      });
     } finally {
       tasks.remove(command);
     }

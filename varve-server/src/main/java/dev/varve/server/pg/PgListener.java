@@ -154,14 +154,13 @@ public final class PgListener implements AutoCloseable {
       }
       PgConnection connection = new PgConnection(service, socket, tls, this::cancel);
       connections.put(socket, connection);
-      threads.execute(
-          () -> {
-            try {
-              connection.run();
-            } finally {
-              connections.remove(socket);
-            }
-          });
+      threads.execute(() -> {
+        try {
+          connection.run();
+        } finally {
+          connections.remove(socket);
+        }
+      });
     } catch (IOException | RejectedExecutionException | OutOfMemoryError e) {
       connections.remove(socket);
       socket.close();

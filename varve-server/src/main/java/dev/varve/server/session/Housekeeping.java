@@ -57,11 +57,10 @@ final class Housekeeping implements AutoCloseable {
         timer.scheduleWithFixedDelay(
             new PeriodicTask(() -> watch(watch)), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
     return timer.scheduleWithFixedDelay(
-        new PeriodicTask(
-            () -> {
-              service.shard.execute(new PeriodicTask(this::tick));
-              chargeBuffers();
-            }),
+        new PeriodicTask(() -> {
+          service.shard.execute(new PeriodicTask(this::tick));
+          chargeBuffers();
+        }),
         0,
         1000 / TICKS_PER_SECOND,
         TimeUnit.MILLISECONDS);
@@ -209,12 +208,11 @@ final class Housekeeping implements AutoCloseable {
     if (more) {
       cleaning.add(shard);
       // Waiting for the commit keeps a backlog from delaying the replies in the same batch.
-      shard.afterCommit(
-          failure ->
-              shard.execute(
-                  failure == null
-                      ? () -> clean(shard, databases, capacity, mayWrite)
-                      : () -> cleaning.remove(shard)));
+      shard.afterCommit(failure ->
+          shard.execute(
+              failure == null
+                  ? () -> clean(shard, databases, capacity, mayWrite)
+                  : () -> cleaning.remove(shard)));
     }
     shard.endCommand();
     service.blocking.serveReady();

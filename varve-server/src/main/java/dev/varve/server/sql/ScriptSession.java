@@ -194,11 +194,10 @@ public final class ScriptSession implements AutoCloseable {
     closeResult();
     offset = 0;
     notices.clear();
-    return reply(
-        open -> {
-          open.checkReturnedRows(_ -> {});
-          return action.apply(open);
-        });
+    return reply(open -> {
+      open.checkReturnedRows(_ -> {});
+      return action.apply(open);
+    });
   }
 
   public String user() {
@@ -207,23 +206,22 @@ public final class ScriptSession implements AutoCloseable {
 
   /// Runs statements until one fails, and returns the first page of the last result.
   private synchronized Reply run(byte[] script) {
-    return reply(
-        open -> {
-          closeResult();
-          notices.clear();
-          String text = open.standard(Utf8.decode(script, 0, script.length));
-          offset = 0;
-          if (Splitter.isSingle(text)) {
-            execute(open, text, true);
-          } else {
-            for (Splitter statements = new Splitter(text); statements.hasNext(); ) {
-              String statement = statements.next();
-              offset = statements.offset();
-              execute(open, statement, !statements.hasNext());
-            }
-          }
-          return page(open);
-        });
+    return reply(open -> {
+      closeResult();
+      notices.clear();
+      String text = open.standard(Utf8.decode(script, 0, script.length));
+      offset = 0;
+      if (Splitter.isSingle(text)) {
+        execute(open, text, true);
+      } else {
+        for (Splitter statements = new Splitter(text); statements.hasNext(); ) {
+          String statement = statements.next();
+          offset = statements.offset();
+          execute(open, statement, !statements.hasNext());
+        }
+      }
+      return page(open);
+    });
   }
 
   private void execute(SqlClient open, String sql, boolean last) {
@@ -244,12 +242,11 @@ public final class ScriptSession implements AutoCloseable {
   private synchronized Reply takeNotices() {
     List<Reply> taken =
         notices.stream()
-            .map(
-                each ->
-                    Reply.array(
-                        Stream.of(each.level().name(), each.code(), each.message())
-                            .map(text -> Reply.bulk(text.getBytes(UTF_8)))
-                            .toList()))
+            .map(each ->
+                Reply.array(
+                    Stream.of(each.level().name(), each.code(), each.message())
+                        .map(text -> Reply.bulk(text.getBytes(UTF_8)))
+                        .toList()))
             .toList();
     notices.clear();
     return Reply.array(taken);
@@ -358,11 +355,10 @@ public final class ScriptSession implements AutoCloseable {
             List.of(
                 Reply.array(
                     columns.stream()
-                        .map(
-                            column ->
-                                Reply.array(
-                                    Reply.bulk(column.name().getBytes(UTF_8)),
-                                    Reply.bulk(releasedKind(column.type()).name())))
+                        .map(column ->
+                            Reply.array(
+                                Reply.bulk(column.name().getBytes(UTF_8)),
+                                Reply.bulk(releasedKind(column.type()).name())))
                         .toList()),
                 Reply.array(rows),
                 Reply.of(current.updateCount()),
@@ -423,12 +419,11 @@ public final class ScriptSession implements AutoCloseable {
       try {
         service
             .workers()
-            .execute(
-                () -> {
-                  synchronized (this) {
-                    open.close();
-                  }
-                });
+            .execute(() -> {
+              synchronized (this) {
+                open.close();
+              }
+            });
       } catch (RejectedExecutionException _) {
         // The server is stopping, and has closed all sessions.
       }

@@ -104,12 +104,11 @@ public final class Coordinator implements AutoCloseable {
   }
 
   private void heartbeat() {
-    active.forEach(
-        (transaction, began) -> {
-          if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS)) {
-            transaction.heartbeat();
-          }
-        });
+    active.forEach((transaction, began) -> {
+      if (System.nanoTime() - began > TimeUnit.MILLISECONDS.toNanos(HEARTBEAT_MILLIS)) {
+        transaction.heartbeat();
+      }
+    });
   }
 
   /// Runs blocking work when its turn comes.
@@ -144,35 +143,31 @@ public final class Coordinator implements AutoCloseable {
   private CompletableFuture<List<Reply>> poll(
       Script script, Priority priority, BooleanSupplier left, Runnable waits, long since) {
     return submit(priority, () -> counted(script, since))
-        .thenCompose(
-            results -> {
-              long limit = script.blocking() ? results.getFirst().blockMillis() : -1;
-              if (limit < 0
-                  || (limit > 0
-                      && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) >= limit)) {
-                return CompletableFuture.completedFuture(
-                    results.stream().map(Operation.Result::reply).toList());
-              }
-              waits.run();
-              Script.Line line = script.lines().getFirst();
-              Args retry = new Args(results.getFirst().retry().toArray(byte[][]::new));
-              Script next =
-                  new Script(
-                      List.of(new Script.Line(line.command(), line.database(), retry)),
-                      Map.of(),
-                      script.requestId(),
-                      script.resp3(),
-                      true);
-              return CompletableFuture.supplyAsync(
-                      () -> left.getAsBoolean() || timer.isShutdown(),
-                      CompletableFuture.delayedExecutor(
-                          POLL_MILLIS, TimeUnit.MILLISECONDS, THREADS))
-                  .thenCompose(
-                      gone ->
-                          gone
-                              ? CompletableFuture.completedFuture(List.of(Reply.NULL_ARRAY))
-                              : poll(next, priority, left, () -> {}, since));
-            });
+        .thenCompose(results -> {
+          long limit = script.blocking() ? results.getFirst().blockMillis() : -1;
+          if (limit < 0
+              || (limit > 0 && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - since) >= limit)) {
+            return CompletableFuture.completedFuture(
+                results.stream().map(Operation.Result::reply).toList());
+          }
+          waits.run();
+          Script.Line line = script.lines().getFirst();
+          Args retry = new Args(results.getFirst().retry().toArray(byte[][]::new));
+          Script next =
+              new Script(
+                  List.of(new Script.Line(line.command(), line.database(), retry)),
+                  Map.of(),
+                  script.requestId(),
+                  script.resp3(),
+                  true);
+          return CompletableFuture.supplyAsync(
+                  () -> left.getAsBoolean() || timer.isShutdown(),
+                  CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS, THREADS))
+              .thenCompose(gone ->
+                  gone
+                      ? CompletableFuture.completedFuture(List.of(Reply.NULL_ARRAY))
+                      : poll(next, priority, left, () -> {}, since));
+        });
   }
 
   private List<Operation.Result> counted(Script script, long since) {
@@ -228,13 +223,12 @@ public final class Coordinator implements AutoCloseable {
         () -> newAttempt(keys, List.of(), false),
         transaction -> {
           Map<DatabaseKey, Supplier<Operation.Result>> asked = new HashMap<>();
-          keys.forEach(
-              key ->
-                  asked.put(
-                      new DatabaseKey(database, key),
-                      transaction.add(
-                          transaction.shardOf(key),
-                          Operation.of(Operation.Kind.STAMP, database, key))));
+          keys.forEach(key ->
+              asked.put(
+                  new DatabaseKey(database, key),
+                  transaction.add(
+                      transaction.shardOf(key),
+                      Operation.of(Operation.Kind.STAMP, database, key))));
           transaction.release();
           Map<DatabaseKey, Long> stamps = new HashMap<>();
           asked.forEach((key, stamp) -> stamps.put(key, ((Reply.Int) stamp.get().reply()).value()));
@@ -251,12 +245,11 @@ public final class Coordinator implements AutoCloseable {
   private CompletableFuture<Reply> publish(Packet request, int attempts) {
     return Request.send(sharding, request)
         .thenApply(Packet.Reader::reply)
-        .exceptionallyCompose(
-            error ->
-                error.getCause() instanceof NotCommittedException && attempts > 1
-                    ? CompletableFuture.supplyAsync(() -> attempts - 1, PUBLISH_RETRY)
-                        .thenCompose(left -> publish(request, left))
-                    : CompletableFuture.completedFuture(notPublished(error)));
+        .exceptionallyCompose(error ->
+            error.getCause() instanceof NotCommittedException && attempts > 1
+                ? CompletableFuture.supplyAsync(() -> attempts - 1, PUBLISH_RETRY)
+                    .thenCompose(left -> publish(request, left))
+                : CompletableFuture.completedFuture(notPublished(error)));
   }
 
   private static Reply notPublished(Throwable error) {
@@ -273,20 +266,18 @@ public final class Coordinator implements AutoCloseable {
   public Reply inDoubt() {
     return Reply.array(
         sharding.shards().stream()
-            .map(
-                shard ->
-                    Request.send(sharding, Request.IN_DOUBT.to(shard))
-                        .handle(
-                            (in, error) ->
-                                error == null
-                                    ? ((Reply.Array) in.reply()).items()
-                                    : List.of(
-                                        Reply.array(
-                                            Reply.NULL,
-                                            Reply.of(shard),
-                                            Reply.bulk("unreachable"),
-                                            Reply.NULL,
-                                            Reply.NULL))))
+            .map(shard ->
+                Request.send(sharding, Request.IN_DOUBT.to(shard))
+                    .handle((in, error) ->
+                        error == null
+                            ? ((Reply.Array) in.reply()).items()
+                            : List.of(
+                                Reply.array(
+                                    Reply.NULL,
+                                    Reply.of(shard),
+                                    Reply.bulk("unreachable"),
+                                    Reply.NULL,
+                                    Reply.NULL))))
             .toList()
             .stream()
             .flatMap(each -> each.join().stream())

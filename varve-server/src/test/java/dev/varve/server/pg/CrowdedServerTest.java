@@ -132,45 +132,42 @@ public final class CrowdedServerTest {
 
   @Test
   void maintenance_waits_for_its_memory() throws Exception {
-    assertAllAgreeWithOneAlone(
-        client -> {
-          String table = "own_" + client.unwrap(PGConnection.class).getBackendPID();
-          run(client, "CREATE TABLE " + table + " AS TABLE item");
-          run(client, "ANALYZE " + table);
-          run(client, "CREATE INDEX ON " + table + " (name)");
-          run(client, "ALTER TABLE " + table + " ADD PRIMARY KEY (id)");
-          String count = run(client, "SELECT count(*) FROM " + table + " WHERE name < '1'");
-          run(client, "DROP TABLE " + table);
-          return count;
-        });
+    assertAllAgreeWithOneAlone(client -> {
+      String table = "own_" + client.unwrap(PGConnection.class).getBackendPID();
+      run(client, "CREATE TABLE " + table + " AS TABLE item");
+      run(client, "ANALYZE " + table);
+      run(client, "CREATE INDEX ON " + table + " (name)");
+      run(client, "ALTER TABLE " + table + " ADD PRIMARY KEY (id)");
+      String count = run(client, "SELECT count(*) FROM " + table + " WHERE name < '1'");
+      run(client, "DROP TABLE " + table);
+      return count;
+    });
   }
 
   @Test
   void loads_wait_for_their_memory() throws Exception {
     String rows = ("1\t" + "x".repeat(100) + "\n").repeat(10_000);
-    assertAllAgreeWithOneAlone(
-        client ->
-            ""
-                + client
-                    .unwrap(PGConnection.class)
-                    .getCopyAPI()
-                    .copyIn("COPY sink FROM STDIN", new StringReader(rows)));
+    assertAllAgreeWithOneAlone(client ->
+        ""
+            + client
+                .unwrap(PGConnection.class)
+                .getCopyAPI()
+                .copyIn("COPY sink FROM STDIN", new StringReader(rows)));
   }
 
   @Test
   void a_client_with_an_open_cursor_can_run_another_statement() throws Exception {
-    assertAllAgreeWithOneAlone(
-        client -> {
-          client.setAutoCommit(false);
-          try (Statement cursor = client.createStatement()) {
-            cursor.setFetchSize(10);
-            ResultSet rows = cursor.executeQuery("SELECT name FROM item ORDER BY name");
-            assertTrue(rows.next());
-            return rows.getString(1)
-                + run(client, "SELECT count(*) FROM item JOIN item b USING (name)");
-          } finally {
-            client.setAutoCommit(true);
-          }
-        });
+    assertAllAgreeWithOneAlone(client -> {
+      client.setAutoCommit(false);
+      try (Statement cursor = client.createStatement()) {
+        cursor.setFetchSize(10);
+        ResultSet rows = cursor.executeQuery("SELECT name FROM item ORDER BY name");
+        assertTrue(rows.next());
+        return rows.getString(1)
+            + run(client, "SELECT count(*) FROM item JOIN item b USING (name)");
+      } finally {
+        client.setAutoCommit(true);
+      }
+    });
   }
 }

@@ -161,11 +161,10 @@ final class RunbookTest {
     // Reading ahead must not lose the next request.
     assertEquals("1", run(client, "SELECT 1 FROM pg_sleep(0.8)"));
     var _ = later(client, "BEGIN; DELETE FROM wallets; SELECT pg_sleep(1000)");
-    TestServer.await(
-        () ->
-            later(admin, "SELECT 1 FROM pg_stat_activity WHERE trim(query) LIKE 'SELECT pg_sleep%'")
-                .join()
-                .equals("1"));
+    TestServer.await(() ->
+        later(admin, "SELECT 1 FROM pg_stat_activity WHERE trim(query) LIKE 'SELECT pg_sleep%'")
+            .join()
+            .equals("1"));
     client.abort(Runnable::run);
     follow("Lost clients", "pg_sleep");
     assertEquals("2", run(admin, "DELETE FROM wallets"));
@@ -245,10 +244,9 @@ final class RunbookTest {
     while (!redis.call("set " + UUID.randomUUID() + " " + "x".repeat(60_000)).contains("full")) {
       Thread.onSpinWait();
     }
-    TestServer.await(
-        () ->
-            log.lines.stream()
-                .anyMatch(line -> line.startsWith("[disk_full]") && !line.contains("process")));
+    TestServer.await(() ->
+        log.lines.stream()
+            .anyMatch(line -> line.startsWith("[disk_full]") && !line.contains("process")));
   }
 
   @Test
@@ -266,13 +264,12 @@ final class RunbookTest {
         };
     start(Varve.open(slow, directory, SMALL.with("durability", "none"), ProgressListener.NONE));
     Keyspace events = server.store.keyspace("events", KeyspaceOptions.of(EngineKind.LSM));
-    TestServer.await(
-        () -> {
-          for (int i = 0; i < 2000; i++) {
-            events.put(UUID.randomUUID().toString().getBytes(UTF_8), new byte[500]);
-          }
-          return log.has("[write_stall]");
-        });
+    TestServer.await(() -> {
+      for (int i = 0; i < 2000; i++) {
+        events.put(UUID.randomUUID().toString().getBytes(UTF_8), new byte[500]);
+      }
+      return log.has("[write_stall]");
+    });
     follow("Write stalls", "events");
   }
 
@@ -291,10 +288,8 @@ final class RunbookTest {
     assertTrue(metric("varve_maintenance_age_seconds") >= 172_800);
     assertEquals(86_400, metric("varve_maintenance_interval_seconds"));
     Files.delete(obstacle);
-    TestServer.await(
-        () ->
-            metric("varve_maintenance_failed") == 0
-                && metric("varve_maintenance_age_seconds") < 1000);
+    TestServer.await(() ->
+        metric("varve_maintenance_failed") == 0 && metric("varve_maintenance_age_seconds") < 1000);
     assertEquals(
         "t", run(admin, "SELECT archived_count > 0 AND failed_count > 0 FROM pg_stat_archiver"));
   }

@@ -307,15 +307,12 @@ public record Table(
       List<Column> newColumns, List<Check> newChecks, UnaryOperator<String> change) {
     List<Index> spelled =
         indexes.stream()
-            .map(
-                index ->
-                    index.withShape(
-                        index
-                            .shape()
-                            .map(
-                                each ->
-                                    new IndexShape.Expression(
-                                        change.apply(each.sql()), each.type()))))
+            .map(index ->
+                index.withShape(
+                    index
+                        .shape()
+                        .map(each ->
+                            new IndexShape.Expression(change.apply(each.sql()), each.type()))))
             .toList();
     return new Table(
         id,

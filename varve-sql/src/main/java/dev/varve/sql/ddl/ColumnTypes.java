@@ -68,9 +68,8 @@ final class ColumnTypes {
     // An expression can have another value for the same operand of a wider type.
     rewrite |=
         draft.indexes.stream()
-            .anyMatch(
-                index ->
-                    index.isComputed() && changed.stream().anyMatch(i -> draft.uses(index, i)));
+            .anyMatch(index ->
+                index.isComputed() && changed.stream().anyMatch(i -> draft.uses(index, i)));
     if (!rewrite) {
       draft.save();
       return;

@@ -147,10 +147,9 @@ record Databases(DdlContext ddl) {
       users.get().forEach(session -> ActivityFunctions.requireMaySignal(ddl.statement(), session));
       users
           .get()
-          .forEach(
-              session ->
-                  session.terminate(
-                      new SqlException(SqlState.ADMIN_SHUTDOWN, "the database is being dropped")));
+          .forEach(session ->
+              session.terminate(
+                  new SqlException(SqlState.ADMIN_SHUTDOWN, "the database is being dropped")));
     }
     if (!ActivityFunctions.await(ddl.statement(), PATIENCE_SECONDS, () -> users.get().isEmpty())) {
       throw DdlContext.error(

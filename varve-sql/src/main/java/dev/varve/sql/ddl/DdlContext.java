@@ -136,10 +136,9 @@ record DdlContext(
     if (temporary
         && entry.definition() instanceof Table table
         && table.foreignKeys().stream()
-            .anyMatch(
-                key ->
-                    key.parentId() != table.id()
-                        && !schema().isTemporary(schema().entry(key.parentId())))) {
+            .anyMatch(key ->
+                key.parentId() != table.id()
+                    && !schema().isTemporary(schema().entry(key.parentId())))) {
       throw new SqlException(
           SqlState.INVALID_TABLE_DEFINITION,
           "a foreign key of a temporary table can refer only to a temporary table");

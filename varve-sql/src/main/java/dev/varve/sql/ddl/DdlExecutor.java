@@ -259,11 +259,10 @@ public final class DdlExecutor {
     boolean dormant =
         drop.concurrently()
             && table.indexes().stream()
-                .anyMatch(
-                    index ->
-                        index.name().equals(name.text())
-                            && !index.ready()
-                            && ddl.statement().transaction().state(index.space()).isUnused());
+                .anyMatch(index ->
+                    index.name().equals(name.text())
+                        && !index.ready()
+                        && ddl.statement().transaction().state(index.space()).isUnused());
     ddl.editor().lock(table, dormant ? LockMode.SHARE_UPDATE_EXCLUSIVE : LockMode.ACCESS_EXCLUSIVE);
     if (drop.table() != null && ddl.schema().table(drop.table()).id() != table.id()) {
       throw DdlContext.error(

@@ -103,10 +103,9 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
             columns.stream()
                 .filter(each -> each.name().equals(written.text()))
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        DdlContext.error(
-                            SqlState.UNDEFINED_COLUMN, "column", written, "does not exist"));
+                .orElseThrow(() ->
+                    DdlContext.error(
+                        SqlState.UNDEFINED_COLUMN, "column", written, "does not exist"));
         Grantor grantor =
             grantor(result, kind, List.of(all, result.of(column)), wanted, name, right);
         result = result.with(column.slot(), change(result, result.of(column), grantor, grantees));
@@ -146,10 +145,9 @@ record GrantChange(DdlContext ddl, AccessCommand.Grant grant) {
     if (none
         && (ofColumns ? Securable.COLUMN : kind)
             .possible().stream()
-                .noneMatch(
-                    each ->
-                        rights.allows(user, grants, kind, each)
-                            || rights.allows(user, grants.with(lists.getLast()), kind, each))) {
+                .noneMatch(each ->
+                    rights.allows(user, grants, kind, each)
+                        || rights.allows(user, grants.with(lists.getLast()), kind, each))) {
       throw Privileges.denied(
           "user " + Names.quote(user) + " has no privileges on " + Names.quote(name));
     }

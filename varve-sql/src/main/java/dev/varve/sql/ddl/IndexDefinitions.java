@@ -169,13 +169,12 @@ record IndexDefinitions(TableDraft draft) {
     return draft.indexes.stream()
         .filter(index -> index.name().equals(name.text()))
         .findFirst()
-        .orElseThrow(
-            () ->
-                error(
-                    SqlState.UNDEFINED_OBJECT,
-                    "index",
-                    name,
-                    "for table " + Names.quote(draft.name) + " does not exist"));
+        .orElseThrow(() ->
+            error(
+                SqlState.UNDEFINED_OBJECT,
+                "index",
+                name,
+                "for table " + Names.quote(draft.name) + " does not exist"));
   }
 
   private Index add(Index index, boolean primary) {

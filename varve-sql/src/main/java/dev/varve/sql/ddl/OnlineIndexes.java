@@ -129,28 +129,26 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
       boolean more = true;
       while (more) {
         more =
-            transact(
-                context ->
-                    context
-                        .identity()
-                        .asOwner(
-                            context.schema().entry(table.id()).grants().owner(),
-                            () -> backfill.step(context)));
+            transact(context ->
+                context
+                    .identity()
+                    .asOwner(
+                        context.schema().entry(table.id()).grants().owner(),
+                        () -> backfill.step(context)));
       }
     }
   }
 
   private void drop(Ddl.Drop drop) {
     for (Target target : transact(context -> retirable(ddl(context), drop))) {
-      interrupts.patiently(
-          () ->
-              alone(
-                  target,
-                  () -> {
-                    setReady(target, false);
-                    awaitWriters(target);
-                    retire(target);
-                  }));
+      interrupts.patiently(() ->
+          alone(
+              target,
+              () -> {
+                setReady(target, false);
+                awaitWriters(target);
+                retire(target);
+              }));
     }
     transact(context -> DdlExecutor.run(context, functions, drop));
   }
@@ -190,28 +188,25 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
   private void rebuild(
       Ddl statement, BiConsumer<Reindexing, BiConsumer<Table, Predicate<Index>>> selection) {
     List<Target> targets =
-        transact(
-            context -> {
-              Privileges.check(context, statement);
-              List<Target> found = new ArrayList<>();
-              selection.accept(
-                  new Reindexing(ddl(context)),
-                  (table, chosen) ->
-                      table.indexes().stream()
-                          .filter(chosen)
-                          .forEach(index -> found.add(new Target(table, index))));
-              return found;
-            });
+        transact(context -> {
+          Privileges.check(context, statement);
+          List<Target> found = new ArrayList<>();
+          selection.accept(
+              new Reindexing(ddl(context)),
+              (table, chosen) ->
+                  table.indexes().stream()
+                      .filter(chosen)
+                      .forEach(index -> found.add(new Target(table, index))));
+          return found;
+        });
     for (Target old : targets) {
       transact(context -> addTwin(ddl(context), old))
-          .ifPresent(
-              twin ->
-                  interrupts.patiently(
-                      () -> {
-                        fill(twin, () -> transact(context -> swap(ddl(context), old, twin)));
-                        awaitWriters(twin);
-                        remove(twin);
-                      }));
+          .ifPresent(twin ->
+              interrupts.patiently(() -> {
+                fill(twin, () -> transact(context -> swap(ddl(context), old, twin)));
+                awaitWriters(twin);
+                remove(twin);
+              }));
     }
   }
 
@@ -350,22 +345,20 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
   }
 
   private void edit(Target target, Consumer<List<Index>> edit) {
-    transact(
-        context -> {
-          DdlContext ddl = ddl(context);
-          TableDraft draft =
-              new TableDraft(
-                  ddl,
-                  ddl.editor()
-                      .lock(
-                          ddl.schema().table(target.table.id()), LockMode.SHARE_UPDATE_EXCLUSIVE));
-          // A foreign key may have been added while this waited for the lock.
-          if (isReferenced(ddl, draft.original, target.index)) {
-            throw DdlContext.dependency("a foreign key", target.index.name(), "drop it first");
-          }
-          edit.accept(draft.indexes);
-          return draft.save();
-        });
+    transact(context -> {
+      DdlContext ddl = ddl(context);
+      TableDraft draft =
+          new TableDraft(
+              ddl,
+              ddl.editor()
+                  .lock(ddl.schema().table(target.table.id()), LockMode.SHARE_UPDATE_EXCLUSIVE));
+      // A foreign key may have been added while this waited for the lock.
+      if (isReferenced(ddl, draft.original, target.index)) {
+        throw DdlContext.dependency("a foreign key", target.index.name(), "drop it first");
+      }
+      edit.accept(draft.indexes);
+      return draft.save();
+    });
   }
 
   private DdlContext ddl(StatementContext context) {

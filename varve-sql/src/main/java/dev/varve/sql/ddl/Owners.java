@@ -114,11 +114,10 @@ public final class Owners {
     Set<String> from = controlled(command.roles());
     requireMayGiveTo(to);
     new LargeObjectOwners(ddl)
-        .changeAll(
-            header ->
-                from.contains(header.grants().owner())
-                    ? header.with(header.grants().withOwner(rights().owner(to)))
-                    : header);
+        .changeAll(header ->
+            from.contains(header.grants().owner())
+                ? header.with(header.grants().withOwner(rights().owner(to)))
+                : header);
     List<Entry> moved =
         inReach().stream()
             .filter(entry -> from.contains(entry.grants().owner()))
@@ -127,10 +126,8 @@ public final class Owners {
     moved.forEach(entry -> put(ddl, entry, entry.grants().withOwner(rights().owner(to))));
     // PostgreSQL asks nothing for relations and types. A schema that has moved along counts.
     moved.stream()
-        .filter(
-            entry ->
-                Set.of(EntryKind.SCHEMA, EntryKind.ROUTINE, EntryKind.COLLATION)
-                    .contains(entry.kind()))
+        .filter(entry ->
+            Set.of(EntryKind.SCHEMA, EntryKind.ROUTINE, EntryKind.COLLATION).contains(entry.kind()))
         .forEach(entry -> requireMayHold(to, entry));
   }
 
@@ -145,11 +142,10 @@ public final class Owners {
     int database = ddl.schema().path().database();
     LargeObjectOwners objects = new LargeObjectOwners(ddl);
     for (String name : names) {
-      objects.changeAll(
-          header ->
-              name.equals(header.grants().owner())
-                  ? null
-                  : objects.owns(header) ? header.with(header.grants().without(name)) : header);
+      objects.changeAll(header ->
+          name.equals(header.grants().owner())
+              ? null
+              : objects.owns(header) ? header.with(header.grants().without(name)) : header);
       for (Entry entry : inReach()) {
         if (rights().allows(entry, Privilege.OWNER)) {
           put(ddl, entry, entry.grants().without(name));
@@ -246,11 +242,10 @@ public final class Owners {
   /// Returns whether a name appears anywhere in a catalog.
   private static boolean mentions(Catalog catalog, String name) {
     return catalog.entries().stream()
-        .anyMatch(
-            entry ->
-                entry.roles().contains(name)
-                    || (entry.definition() instanceof Role role
-                        && !role.move(name, Acl.OWNER).equals(role)));
+        .anyMatch(entry ->
+            entry.roles().contains(name)
+                || (entry.definition() instanceof Role role
+                    && !role.move(name, Acl.OWNER).equals(role)));
   }
 
   /// Leaves a name without privileges or objects for a new account, or throws if a role has it.

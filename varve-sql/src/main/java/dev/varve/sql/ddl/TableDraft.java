@@ -133,14 +133,13 @@ final class TableDraft {
   ///
   /// @param effective the options that are more than that
   void hint(String part, Map<String, String> options, Map<String, String> effective) {
-    options.forEach(
-        (option, value) -> {
-          if (!effective.containsKey(option)
-              && !option.equals("oids")
-              && !option.startsWith("toast.")) {
-            hintChanges.add(hints -> hints.with(part, option, value.equals("none") ? null : value));
-          }
-        });
+    options.forEach((option, value) -> {
+      if (!effective.containsKey(option)
+          && !option.equals("oids")
+          && !option.startsWith("toast.")) {
+        hintChanges.add(hints -> hints.with(part, option, value.equals("none") ? null : value));
+      }
+    });
   }
 
   /// Records the table's own options that are only hints.
@@ -370,17 +369,13 @@ final class TableDraft {
     partitionKey = partitionKey == null ? null : partitionKey.map(change);
     checks.replaceAll(
         check -> new Check(check.name(), change.apply(check.sql()), check.validity()));
-    columns.replaceAll(
-        c ->
-            c.generatedSql() == null
-                ? c
-                : c.withGeneration(c.generation(), change.apply(c.generatedSql())));
-    indexes.replaceAll(
-        index ->
-            index.withShape(
-                index
-                    .shape()
-                    .map(e -> new IndexShape.Expression(change.apply(e.sql()), e.type()))));
+    columns.replaceAll(c ->
+        c.generatedSql() == null
+            ? c
+            : c.withGeneration(c.generation(), change.apply(c.generatedSql())));
+    indexes.replaceAll(index ->
+        index.withShape(
+            index.shape().map(e -> new IndexShape.Expression(change.apply(e.sql()), e.type()))));
   }
 
   /// A derived index stores large files and short-lived change records, which suit a B+Tree.

@@ -184,12 +184,9 @@ final class Changes {
       if (!Collections.disjoint(Scalars.columns(newRow), source.columns())) {
         Evaluator query = builder.constants(List.of(source.query()))[0];
         Correlation columns = new Correlation(environment, source.columns(), source.columns());
-        actions.add(
-            () ->
-                columns.bind(
-                    query.value() instanceof Object[] row
-                        ? row
-                        : new Object[source.columns().size()]));
+        actions.add(() ->
+            columns.bind(
+                query.value() instanceof Object[] row ? row : new Object[source.columns().size()]));
       }
     }
     return actions.toArray(Runnable[]::new);

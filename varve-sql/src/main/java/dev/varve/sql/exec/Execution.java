@@ -300,12 +300,11 @@ final class Execution {
       Environment.Slot slot = environment.slot(nested.rows());
       environment.onFinish(() -> slot.value = null);
       (read ? before : after)
-          .add(
-              () -> {
-                Spool returned = read ? loop.newSpool() : null;
-                slot.value = returned;
-                environment.statement().unreported(() -> loop.run(returned, false));
-              });
+          .add(() -> {
+            Spool returned = read ? loop.newSpool() : null;
+            slot.value = returned;
+            environment.statement().unreported(() -> loop.run(returned, false));
+          });
     }
     ChangeLoop loop = new ChangeLoop(environment, builder, command);
     boolean isQuery = command.change() == null || command.change() instanceof Command.Lock;

@@ -347,9 +347,8 @@ public final class Prepared {
         Stream.concat(
                 binder.uses().stream().map(Use::relation),
                 binder.writes().stream().map(Write::relation))
-            .<Table>mapMulti(
-                (id, tables) ->
-                    Optional.ofNullable(context.schema().findTable(id)).ifPresent(tables))
+            .<Table>mapMulti((id, tables) ->
+                Optional.ofNullable(context.schema().findTable(id)).ifPresent(tables))
             .toList();
     if (context.role() == ShardRole.DATA_SHARD && !all.isEmpty()) {
       throw new SqlException(

@@ -142,10 +142,9 @@ final class FigureFunctions {
     return outer.form() == FigureType.CIRCLE
         ? outer.center().distance(inner.center()) <= outer.radius() - inner.radius() + EPSILON
         : IntStream.of(0, 1)
-            .allMatch(
-                axis ->
-                    outer.min(axis) <= inner.min(axis) + EPSILON
-                        && inner.max(axis) <= outer.max(axis) + EPSILON);
+            .allMatch(axis ->
+                outer.min(axis) <= inner.min(axis) + EPSILON
+                    && inner.max(axis) <= outer.max(axis) + EPSILON);
   }
 
   /// The corners may start anywhere, and run in either direction.

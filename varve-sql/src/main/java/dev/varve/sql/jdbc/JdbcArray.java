@@ -67,19 +67,18 @@ final class JdbcArray implements Array {
 
   /// Converts a Java array whose elements have JDBC's classes.
   static ArrayValue convert(Object elements, @Nullable SqlType type) throws SQLException {
-    return Errors.call(
-        () ->
-            JavaArrays.toValue(
-                elements,
-                type,
-                element -> {
-                  try {
-                    return JdbcValues.in(element, null, _ -> {});
-                  } catch (SQLException e) {
-                    throw new SqlException(
-                        SqlState.DATATYPE_MISMATCH, "invalid array element: " + e.getMessage(), e);
-                  }
-                }));
+    return Errors.call(() ->
+        JavaArrays.toValue(
+            elements,
+            type,
+            element -> {
+              try {
+                return JdbcValues.in(element, null, _ -> {});
+              } catch (SQLException e) {
+                throw new SqlException(
+                    SqlState.DATATYPE_MISMATCH, "invalid array element: " + e.getMessage(), e);
+              }
+            }));
   }
 
   ArrayValue value() throws SQLException {

@@ -382,10 +382,9 @@ final class JdbcConnection extends Unwrappable implements Connection {
   public void setSchema(@Nullable String schema) throws SQLException {
     Session open = open();
 
-    Errors.call(
-            () ->
-                open.execute(
-                    "SET search_path TO " + (schema == null ? "DEFAULT" : Names.quote(schema))))
+    Errors.call(() ->
+            open.execute(
+                "SET search_path TO " + (schema == null ? "DEFAULT" : Names.quote(schema))))
         .close();
   }
 

@@ -126,10 +126,9 @@ final class JdbcDatabaseMetaData extends RoutineMetaData {
       throws SQLException {
     Schema schema = connection.open().schema();
     return schema.tables().stream()
-        .filter(
-            t ->
-                (name == null || t.name().equals(name))
-                    && isIn(schema, schemaPattern, schema.entry(t.id())))
+        .filter(t ->
+            (name == null || t.name().equals(name))
+                && isIn(schema, schemaPattern, schema.entry(t.id())))
         .toList();
   }
 

@@ -249,14 +249,13 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
           counts -> session.atomically(() -> rows.forEach(row -> counts.accept(batchEntry(row)))));
     }
     Command command = commands.getFirst();
-    return runBatch(
-        counts ->
-            session.executeBatch(
-                isCall ? command : requireUpdate(command),
-                rows,
-                execution,
-                collect(command, keys),
-                counts));
+    return runBatch(counts ->
+        session.executeBatch(
+            isCall ? command : requireUpdate(command),
+            rows,
+            execution,
+            collect(command, keys),
+            counts));
   }
 
   private long batchEntry(Object[] row) {
@@ -305,9 +304,8 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
         index,
         converted == null || (isInstant && type == java.sql.Types.TIMESTAMP)
             ? converted
-            : Errors.call(
-                () ->
-                    Casts.assign(converted, JdbcTypes.target(type, converted), session.settings())),
+            : Errors.call(() ->
+                Casts.assign(converted, JdbcTypes.target(type, converted), session.settings())),
         type == java.sql.Types.VARCHAR ? "" : null);
   }
 

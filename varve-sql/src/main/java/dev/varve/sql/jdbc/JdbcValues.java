@@ -246,13 +246,12 @@ final class JdbcValues {
         value instanceof Long exact
             ? exact
             : (Long)
-                Errors.call(
-                    () ->
-                        Casts.convert(
-                            value instanceof Number n
-                                ? decimal(n).setScale(0, RoundingMode.DOWN)
-                                : value,
-                            SqlType.BIGINT));
+                Errors.call(() ->
+                    Casts.convert(
+                        value instanceof Number n
+                            ? decimal(n).setScale(0, RoundingMode.DOWN)
+                            : value,
+                        SqlType.BIGINT));
     if (number > max || number < -max - 1) {
       throw Errors.of(
           SqlState.NUMERIC_VALUE_OUT_OF_RANGE, number + " does not fit the requested Java type");

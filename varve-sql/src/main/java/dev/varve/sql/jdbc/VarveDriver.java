@@ -64,10 +64,8 @@ public final class VarveDriver implements Driver {
       return new DriverPropertyInfo[0];
     }
     return OpenDatabases.optionNames().stream()
-        .map(
-            name ->
-                new DriverPropertyInfo(
-                    name, properties == null ? null : properties.getProperty(name)))
+        .map(name ->
+            new DriverPropertyInfo(name, properties == null ? null : properties.getProperty(name)))
         .toArray(DriverPropertyInfo[]::new);
   }
 

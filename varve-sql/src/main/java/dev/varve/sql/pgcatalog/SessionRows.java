@@ -70,15 +70,14 @@ final class SessionRows {
   private static void engineMove(Rows rows) {
     DefaultTables.keyspace(rows.context().transaction().store().storage.store())
         .flatMap(Keyspace::engineMove)
-        .ifPresent(
-            move ->
-                rows.add(
-                    "engine phase entries_done entries_total waiting_for",
-                    move.target().name().toLowerCase(Locale.ROOT),
-                    move.obstacle() == null ? "copying" : "waiting",
-                    move.entriesDone(),
-                    move.entriesTotal(),
-                    move.obstacle()));
+        .ifPresent(move ->
+            rows.add(
+                "engine phase entries_done entries_total waiting_for",
+                move.target().name().toLowerCase(Locale.ROOT),
+                move.obstacle() == null ? "copying" : "waiting",
+                move.entriesDone(),
+                move.entriesTotal(),
+                move.obstacle()));
   }
 
   private static void copy(Rows rows, Activity session) {

@@ -94,9 +94,8 @@ public final class Streaming {
 
   private static boolean accept(List<SetCall> calls) {
     return calls.stream()
-        .allMatch(
-            call ->
-                areArrays(call.inputs())
-                    || (call.is(AggregateFunction.Intrinsic.COUNT) && !call.distinct()));
+        .allMatch(call ->
+            areArrays(call.inputs())
+                || (call.is(AggregateFunction.Intrinsic.COUNT) && !call.distinct()));
   }
 }

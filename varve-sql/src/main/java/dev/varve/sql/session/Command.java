@@ -382,17 +382,16 @@ public final class Command {
     List<SqlType> inferred = typed.parameterTypes();
     List<SqlType> types =
         IntStream.range(0, inferred.size())
-            .mapToObj(
-                i ->
-                    i < given.size()
-                            && !given.get(i).equals(SqlType.NULL)
-                            && given.get(i).equals(PgType.of(given.get(i)).declared())
-                        ? given.get(i)
-                        : inferred.get(i).equals(SqlType.NULL)
-                            ? SqlType.TEXT
-                            : fixedTypes == null && inferred.get(i).domain() != null
-                                ? inferred.get(i)
-                                : inferred.get(i).unconstrained())
+            .mapToObj(i ->
+                i < given.size()
+                        && !given.get(i).equals(SqlType.NULL)
+                        && given.get(i).equals(PgType.of(given.get(i)).declared())
+                    ? given.get(i)
+                    : inferred.get(i).equals(SqlType.NULL)
+                        ? SqlType.TEXT
+                        : fixedTypes == null && inferred.get(i).domain() != null
+                            ? inferred.get(i)
+                            : inferred.get(i).unconstrained())
             .toList();
     if (!types.equals(given)) {
       typed = prepare(planned(), context, functions, types, true);

@@ -39,14 +39,13 @@ final class ExecuteStatement {
       Command target,
       @Nullable Object[] values) {
     return FixedResult.count(
-        session.run(
-            c ->
-                DdlExecutor.create(
-                    c,
-                    functions,
-                    create,
-                    () -> target.plan(c, functions, values),
-                    c.pieces().forPlan(values))));
+        session.run(c ->
+            DdlExecutor.create(
+                c,
+                functions,
+                create,
+                () -> target.plan(c, functions, values),
+                c.pieces().forPlan(values))));
   }
 
   private static @Nullable Object[] arguments(

@@ -293,23 +293,22 @@ public final class Session implements AutoCloseable {
       @Nullable List<Object[]> written,
       LongConsumer counts) {
     interrupts.activity().startStatement(command.sql());
-    atomically(
-        () ->
-            guarded(
-                command.sql(),
-                cancellation,
-                () -> {
-                  StatementTracker.Run run = tracker.start(command);
-                  long[] changed = {0};
-                  new Batches(this, functions, command, rows)
-                      .run(
-                          cancellation,
-                          written,
-                          run == null ? counts : counts.andThen(count -> changed[0] += count));
-                  var _ = StatementTracker.follow(run, FixedResult.count(changed[0]));
-                  commands.releaseCurrent();
-                  return rows.size();
-                }));
+    atomically(() ->
+        guarded(
+            command.sql(),
+            cancellation,
+            () -> {
+              StatementTracker.Run run = tracker.start(command);
+              long[] changed = {0};
+              new Batches(this, functions, command, rows)
+                  .run(
+                      cancellation,
+                      written,
+                      run == null ? counts : counts.andThen(count -> changed[0] += count));
+              var _ = StatementTracker.follow(run, FixedResult.count(changed[0]));
+              commands.releaseCurrent();
+              return rows.size();
+            }));
   }
 
   /// Runs code as one statement, for a module that works on the storage layer. After a conflict it
@@ -396,51 +395,48 @@ public final class Session implements AutoCloseable {
       return ExecuteStatement.fill(this, functions, create, command, values);
     }
     if (statement instanceof Statement.Call) {
-      return routines.call(
-          context -> {
-            Prepared plan = command.plan(context, functions, values);
-            Privileges.check(context, plan);
-            return RoutineRunner.Invocation.of(plan, context, context.pieces().forPlan(values));
-          });
+      return routines.call(context -> {
+        Prepared plan = command.plan(context, functions, values);
+        Privileges.check(context, plan);
+        return RoutineRunner.Invocation.of(plan, context, context.pieces().forPlan(values));
+      });
     }
     if (statement instanceof Statement.Declare declare && !declare.hold()) {
       var _ = transactions.require();
     }
     int before = written == null ? 0 : written.size();
-    return run(
-        context -> {
-          if (written != null) {
-            written.subList(before, written.size()).clear();
-            context.onRow((_, row) -> written.add(row.clone()));
-          }
-          context.charge(Values.sizeOfAll(values));
-          Prepared plan = command.plan(statement, context, functions, values);
-          commands.offer(command);
-          command.hasRun = true;
-          Privileges.check(context, plan);
-          if (statement instanceof Statement.Declare declare) {
-            // The effects of a portal wait for its Execute message, so Portals defers it.
-            command.deferred = !command.declares && plan.runsForEffects();
-            if (!command.deferred) {
-              cursors.declare(
-                  declare, command.sql(), plan, context, context.pieces().forPlan(values));
-            }
-            return FixedResult.count(0);
-          }
-          if (written == null) {
-            context.streamValuesIf(plan::streamsValues);
-          }
-          // Once the changes are made, nothing may keep the caller from reading what they return.
-          SqlResult result =
-              start(
-                  plan,
-                  context,
-                  context.pieces().forPlan(values),
-                  plan.writes() ? Cancellation.never() : cancellation);
-          tracker.ran(plan);
-          lastInsertId = context.generatedId();
-          return result;
-        });
+    return run(context -> {
+      if (written != null) {
+        written.subList(before, written.size()).clear();
+        context.onRow((_, row) -> written.add(row.clone()));
+      }
+      context.charge(Values.sizeOfAll(values));
+      Prepared plan = command.plan(statement, context, functions, values);
+      commands.offer(command);
+      command.hasRun = true;
+      Privileges.check(context, plan);
+      if (statement instanceof Statement.Declare declare) {
+        // The effects of a portal wait for its Execute message, so Portals defers it.
+        command.deferred = !command.declares && plan.runsForEffects();
+        if (!command.deferred) {
+          cursors.declare(declare, command.sql(), plan, context, context.pieces().forPlan(values));
+        }
+        return FixedResult.count(0);
+      }
+      if (written == null) {
+        context.streamValuesIf(plan::streamsValues);
+      }
+      // Once the changes are made, nothing may keep the caller from reading what they return.
+      SqlResult result =
+          start(
+              plan,
+              context,
+              context.pieces().forPlan(values),
+              plan.writes() ? Cancellation.never() : cancellation);
+      tracker.ran(plan);
+      lastInsertId = context.generatedId();
+      return result;
+    });
   }
 
   private SqlResult runUnplanned(Statement statement) {
@@ -583,11 +579,10 @@ public final class Session implements AutoCloseable {
         "",
         new Cancellation(0),
         () ->
-            run(
-                context -> {
-                  context.suspendChecks(suspend);
-                  return suspend;
-                }));
+            run(context -> {
+              context.suspendChecks(suspend);
+              return suspend;
+            }));
   }
 
   /// Commits the open transaction, if any. The transaction ends even if this fails, as it does for

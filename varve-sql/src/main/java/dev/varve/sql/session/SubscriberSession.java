@@ -83,11 +83,10 @@ public final class SubscriberSession implements AutoCloseable {
   /// whatever the store's level is.
   public void commit(Consumer<SubscriptionProgress> writer) {
     var _ =
-        read(
-            progress -> {
-              writer.accept(progress);
-              return true;
-            });
+        read(progress -> {
+          writer.accept(progress);
+          return true;
+        });
     session.commit();
     ChangeLog.of(session.store).sync();
   }

@@ -351,9 +351,8 @@ public final class Settings implements TypeContext {
     String key = name.toLowerCase(Locale.ROOT);
     if (!customNames.contains(key)) {
       if (customNames.size() == CUSTOM_COUNT_MAX) {
-        customNames.removeIf(
-            each ->
-                !state.current.custom.containsKey(each) && !state.lasting.custom.containsKey(each));
+        customNames.removeIf(each ->
+            !state.current.custom.containsKey(each) && !state.lasting.custom.containsKey(each));
       }
       if (customNames.size() == CUSTOM_COUNT_MAX || key.length() > LENGTH_MAX) {
         throw limitExceeded();
@@ -448,29 +447,27 @@ public final class Settings implements TypeContext {
   public void inherit(Map<String, String> database, boolean keepsUtc, Zone home) {
     follow(Map.of());
     overridden.clear();
-    atLogin.forEach(
-        each ->
-            overridden.add(
-                each.name().equals(SettingsImage.OFFERED_ZONE)
-                    ? "timezone"
-                    : each.name().toLowerCase(Locale.ROOT)));
+    atLogin.forEach(each ->
+        overridden.add(
+            each.name().equals(SettingsImage.OFFERED_ZONE)
+                ? "timezone"
+                : each.name().toLowerCase(Locale.ROOT)));
     database.keySet().forEach(name -> overridden.add(name.toLowerCase(Locale.ROOT)));
     uninherited = initial;
     this.home = home;
     if (!chosen.contains("timezone") || (keepsUtc && zoneOffered)) {
       setInitial(SettingTable.TIME_ZONE, keepsUtc ? Zone.UTC : home);
     }
-    database.forEach(
-        (name, text) -> {
-          if (!chosen.contains(name.toLowerCase(Locale.ROOT)) && !customNames.contains(name)) {
-            Setting<?> setting = SettingTable.find(name);
-            if (setting != null) {
-              setInitial(setting, text);
-            } else if (name.contains(".")) {
-              changeAll(values -> values.withCustom(declare(name), text));
-            }
-          }
-        });
+    database.forEach((name, text) -> {
+      if (!chosen.contains(name.toLowerCase(Locale.ROOT)) && !customNames.contains(name)) {
+        Setting<?> setting = SettingTable.find(name);
+        if (setting != null) {
+          setInitial(setting, text);
+        } else if (name.contains(".")) {
+          changeAll(values -> values.withCustom(declare(name), text));
+        }
+      }
+    });
     inherited = initial;
   }
 
@@ -532,10 +529,9 @@ public final class Settings implements TypeContext {
     system = Map.of();
     changeAll(_ -> uninherited);
     customNames.retainAll(uninherited.custom.keySet());
-    chosen.removeIf(
-        name ->
-            Stream.ofNullable(SettingTable.find(name))
-                .allMatch(each -> initial.get(each).equals(each.initial)));
+    chosen.removeIf(name ->
+        Stream.ofNullable(SettingTable.find(name))
+            .allMatch(each -> initial.get(each).equals(each.initial)));
   }
 
   /// Returns the zone of a session for which neither its client nor its database has one.

@@ -174,15 +174,14 @@ public record CatalogRecords(Keyspace keyspace) {
   Map<Integer, SequenceCounter.Stored> readPositions(Map<Integer, SequenceCounter> sequences) {
     Map<Integer, SequenceCounter.Stored> positions = new HashMap<>();
     byId('c')
-        .forEach(
-            (space, counters) -> {
-              ByteBuffer in = ByteBuffer.wrap(counters).position(COUNTER_BYTES);
-              SequenceCounter counter = in.hasRemaining() ? sequences.get(in.getInt()) : null;
-              if (counter != null) {
-                positions.put(
-                    space, new SequenceCounter.Stored(counter, in.getLong(), true, in.getLong()));
-              }
-            });
+        .forEach((space, counters) -> {
+          ByteBuffer in = ByteBuffer.wrap(counters).position(COUNTER_BYTES);
+          SequenceCounter counter = in.hasRemaining() ? sequences.get(in.getInt()) : null;
+          if (counter != null) {
+            positions.put(
+                space, new SequenceCounter.Stored(counter, in.getLong(), true, in.getLong()));
+          }
+        });
     return positions;
   }
 

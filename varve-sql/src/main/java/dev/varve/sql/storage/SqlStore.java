@@ -187,9 +187,8 @@ public final class SqlStore {
   /// Counts the indexes of one kind in a store whose tables need not be open.
   public static long countIndexes(Store store, String kind) {
     return CatalogRecords.of(store).stream()
-        .map(
-            records ->
-                records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet))
+        .map(records ->
+            records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet))
         .flatMap(catalog -> new Schema(catalog, SearchPath.PUBLIC).tablesOfAllDatabases().stream())
         .flatMap(table -> table.indexes().stream())
         .filter(index -> index.kind().equals(kind))

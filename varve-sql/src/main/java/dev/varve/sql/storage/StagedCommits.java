@@ -77,13 +77,12 @@ public final class StagedCommits {
   void load(CatalogRecords catalog, Keyspace staging) {
     Map<Integer, byte[]> records = catalog.readStaged();
     records.forEach((id, record) -> publish(StagedCommit.decode(store, staging, id, record)));
-    pending.forEach(
-        (space, commit) -> {
-          // A space without writes may have been dropped.
-          if (!staging.entries(commit.entries(space), 1).isEmpty()) {
-            store.open(space).wasStaged = true;
-          }
-        });
+    pending.forEach((space, commit) -> {
+      // A space without writes may have been dropped.
+      if (!staging.entries(commit.entries(space), 1).isEmpty()) {
+        store.open(space).wasStaged = true;
+      }
+    });
     List<KeyRange> abandoned = new ArrayList<>();
     try (Cursor cursor = staging.cursor(KeyRange.all())) {
       for (boolean valid = cursor.seekToFirst(); valid; ) {
@@ -281,16 +280,15 @@ public final class StagedCommits {
   }
 
   private void apply(StagedCommit commit, Interrupts session) {
-    CommitAdditions.without(
-        () -> {
-          while (closed.getCount() > 0 && commit.step()) {
-            session.check();
-          }
-          if (closed.getCount() == 0) {
-            throw new SqlException(SqlState.ADMIN_SHUTDOWN, "the database is closing");
-          }
-          remove(commit);
-        });
+    CommitAdditions.without(() -> {
+      while (closed.getCount() > 0 && commit.step()) {
+        session.check();
+      }
+      if (closed.getCount() == 0) {
+        throw new SqlException(SqlState.ADMIN_SHUTDOWN, "the database is closing");
+      }
+      remove(commit);
+    });
   }
 
   private void remove(StagedCommit commit) {

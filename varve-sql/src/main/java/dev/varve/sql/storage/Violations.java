@@ -190,11 +190,10 @@ public record Violations(StatementContext context, Table table) {
     boolean whole = mayRead(table, List.of(WHOLE));
     List<Integer> shown =
         IntStream.range(0, table.columns().size())
-            .filter(
-                i ->
-                    whole
-                        || mayRead(table, List.of(i))
-                        || context.assigns.test(table.id(), table.columns().get(i).name()))
+            .filter(i ->
+                whole
+                    || mayRead(table, List.of(i))
+                    || context.assigns.test(table.id(), table.columns().get(i).name()))
             .boxed()
             .toList();
     if (!whole && shown.isEmpty()) {
@@ -253,14 +252,13 @@ public record Violations(StatementContext context, Table table) {
         || (entry != null
             && !hidesRows(owner)
             && columns.stream()
-                .allMatch(
-                    i ->
-                        i < 0
-                            ? rights.allows(entry, Privilege.SELECT)
-                            : rights.allows(
-                                context.caller().user(),
-                                entry,
-                                owner.columns().get(i),
-                                Privilege.SELECT)));
+                .allMatch(i ->
+                    i < 0
+                        ? rights.allows(entry, Privilege.SELECT)
+                        : rights.allows(
+                            context.caller().user(),
+                            entry,
+                            owner.columns().get(i),
+                            Privilege.SELECT)));
   }
 }

@@ -226,15 +226,14 @@ public final class Parser {
   private Statement explain(int start) {
     Statement.Explain explain =
         new ExplainParser(in, queries)
-            .explain(
-                () -> {
-                  if (!in.at("execute")) {
-                    return queryOrDml(false);
-                  }
-                  String options = in.sourceFrom(start).text();
-                  in.next();
-                  return cursors().execute(options);
-                });
+            .explain(() -> {
+              if (!in.at("execute")) {
+                return queryOrDml(false);
+              }
+              String options = in.sourceFrom(start).text();
+              in.next();
+              return cursors().execute(options);
+            });
     return explain.statement() instanceof Statement.Execute execute ? execute : explain;
   }
 

@@ -409,12 +409,11 @@ system_user tablesample to user variadic verbose\
 
   /// Like [#source], for a statement within this one whose parameters are its own.
   Ddl.Source ownParameters(Runnable parser) {
-    return source(
-        () -> {
-          parser.run();
-          parameterCount = 0;
-          lastParameter = -1;
-        });
+    return source(() -> {
+      parser.run();
+      parameterCount = 0;
+      lastParameter = -1;
+    });
   }
 
   Expr parameter() {

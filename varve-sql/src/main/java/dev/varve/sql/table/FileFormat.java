@@ -101,10 +101,9 @@ public interface FileFormat {
     /// Returns whether some value from `min` to `max` can pass. A null end is unknown.
     public boolean mayHoldBetween(@Nullable Object min, @Nullable Object max) {
       return values.stream()
-          .anyMatch(
-              value ->
-                  (min == null || test == Test.AT_LEAST || Values.compare(min, value) <= 0)
-                      && (max == null || test == Test.AT_MOST || Values.compare(max, value) >= 0));
+          .anyMatch(value ->
+              (min == null || test == Test.AT_LEAST || Values.compare(min, value) <= 0)
+                  && (max == null || test == Test.AT_MOST || Values.compare(max, value) >= 0));
     }
   }
 

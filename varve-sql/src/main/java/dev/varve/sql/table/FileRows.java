@@ -111,11 +111,9 @@ public record FileRows(
   private List<FileDirectory.Found> wanted(List<FileFormat.Hint> hints) {
     int width = layout.columns().size();
     return files.stream()
-        .filter(
-            file ->
-                hints.stream()
-                    .allMatch(
-                        h -> h.column() < width || h.mayHoldBetween(file.name(), file.name())))
+        .filter(file ->
+            hints.stream()
+                .allMatch(h -> h.column() < width || h.mayHoldBetween(file.name(), file.name())))
         .toList();
   }
 

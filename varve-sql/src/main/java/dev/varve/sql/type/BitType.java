@@ -225,13 +225,12 @@ public final class BitType extends DataType {
     if (!narrow && target.kind() != SqlType.Kind.BIGINT) {
       return null;
     }
-    return Conversion.explicit(
-        (value, _) -> {
-          if (digits(value).length() > (narrow ? Integer.SIZE : Long.SIZE)) {
-            throw Casts.outOfRange(target);
-          }
-          long number = Long.parseUnsignedLong("0" + digits(value), 2);
-          return narrow ? (long) (int) number : number;
-        });
+    return Conversion.explicit((value, _) -> {
+      if (digits(value).length() > (narrow ? Integer.SIZE : Long.SIZE)) {
+        throw Casts.outOfRange(target);
+      }
+      long number = Long.parseUnsignedLong("0" + digits(value), 2);
+      return narrow ? (long) (int) number : number;
+    });
   }
 }

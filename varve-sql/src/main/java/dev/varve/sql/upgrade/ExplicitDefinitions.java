@@ -120,9 +120,8 @@ final class ExplicitDefinitions {
 
     private List<Check> checks(List<Check> checks, List<Column> columns) {
       return checks.stream()
-          .map(
-              each ->
-                  new Check(each.name(), expression(each.sql(), columns, null), each.validity()))
+          .map(each ->
+              new Check(each.name(), expression(each.sql(), columns, null), each.validity()))
           .toList();
     }
 

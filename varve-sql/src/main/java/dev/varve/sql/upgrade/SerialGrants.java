@@ -37,10 +37,9 @@ final class SerialGrants {
   private static List<String> writers(Grants table) {
     return Stream.concat(Stream.ofNullable(table.acl()), table.columns().values().stream())
         .flatMap(acl -> acl.items().stream())
-        .filter(
-            item ->
-                item.privileges().contains(Privilege.INSERT)
-                    || item.privileges().contains(Privilege.UPDATE))
+        .filter(item ->
+            item.privileges().contains(Privilege.INSERT)
+                || item.privileges().contains(Privilege.UPDATE))
         .map(Acl.Item::grantee)
         .filter(role -> !role.equals(Acl.OWNER))
         .toList();

@@ -26,10 +26,9 @@ class PeriodicTaskTest {
                 last,
                 new OutOfMemoryError()));
     PeriodicTask task =
-        new PeriodicTask(
-            () -> {
-              throw failures.remove();
-            });
+        new PeriodicTask(() -> {
+          throw failures.remove();
+        });
     try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
       Future<?> runs = timer.scheduleWithFixedDelay(task, 0, 1, MILLISECONDS);
       assertSame(last, assertThrows(ExecutionException.class, runs::get).getCause());

@@ -134,11 +134,10 @@ class ReplayInterpreter extends VarveInterpreter {
   }
 
   private void reopen(Tuned next) {
-    replaceSessions(
-        () -> {
-          database.close();
-          database = Database.through(next);
-        });
+    replaceSessions(() -> {
+      database.close();
+      database = Database.through(next);
+    });
   }
 
   /// Gives each client a new session with its settings, after a change of what [#open] opens.

@@ -179,11 +179,10 @@ class ReplayTest {
             name,
             whole.lines(),
             whole.sections().stream()
-                .map(
-                    section ->
-                        section.stream()
-                            .takeWhile(step -> !isExcluded("From here not", whole, step, applies))
-                            .toList())
+                .map(section ->
+                    section.stream()
+                        .takeWhile(step -> !isExcluded("From here not", whole, step, applies))
+                        .toList())
                 .toList());
     List<VarveInterpreter> played = new ArrayList<>();
     script.check(

@@ -25,15 +25,14 @@ final class RestartingInterpreter extends ReplayInterpreter {
   @Override
   public String run(Script.Step step) throws SQLException {
     if (changed && mayReplaceSessions(step)) {
-      replaceSessions(
-          () -> {
-            if (how == null) {
-              disk.restart(database);
-            } else {
-              disk.restart(database, how);
-            }
-            continueWith(disk.store());
-          });
+      replaceSessions(() -> {
+        if (how == null) {
+          disk.restart(database);
+        } else {
+          disk.restart(database, how);
+        }
+        continueWith(disk.store());
+      });
       changed = false;
     }
     long before = disk.store().lastSequence();

@@ -277,9 +277,8 @@ class CatalogTest {
           var threads = Executors.newVirtualThreadPerTaskExecutor()) {
         int applied =
             IntStream.range(0, 4)
-                .mapToObj(
-                    seed ->
-                        CompletableFuture.supplyAsync(() -> change(database, pool, seed), threads))
+                .mapToObj(seed ->
+                    CompletableFuture.supplyAsync(() -> change(database, pool, seed), threads))
                 .toList()
                 .stream()
                 .mapToInt(CompletableFuture::join)

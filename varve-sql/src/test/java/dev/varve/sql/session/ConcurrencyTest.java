@@ -72,16 +72,14 @@ class ConcurrencyTest {
     try (ExecutorService pool = Executors.newCachedThreadPool()) {
       List<Callable<Object>> tasks =
           IntStream.range(0, threads)
-              .mapToObj(
-                  id ->
-                      Executors.callable(
-                          () -> {
-                            try (Session session = database.session()) {
-                              session.modes(level, false);
-                              run(session, "SET lock_timeout = '2 min'");
-                              body.accept(session, id);
-                            }
-                          }))
+              .mapToObj(id ->
+                  Executors.callable(() -> {
+                    try (Session session = database.session()) {
+                      session.modes(level, false);
+                      run(session, "SET lock_timeout = '2 min'");
+                      body.accept(session, id);
+                    }
+                  }))
               .toList();
       for (Future<Object> task : pool.invokeAll(tasks)) {
         task.get();
@@ -202,10 +200,9 @@ class ConcurrencyTest {
   @Tag("slow")
   void indexes_are_built_while_the_table_is_written() throws Exception {
     run(main, "CREATE TABLE t (id SERIAL PRIMARY KEY, a INT, u UUID DEFAULT gen_random_uuid())");
-    main.atomically(
-        () ->
-            IntStream.range(0, indexedRows())
-                .forEach(i -> run(main, "INSERT INTO t (a) VALUES (?)", i)));
+    main.atomically(() ->
+        IntStream.range(0, indexedRows())
+            .forEach(i -> run(main, "INSERT INTO t (a) VALUES (?)", i)));
     AtomicBoolean built = new AtomicBoolean();
     parallel(
         3,

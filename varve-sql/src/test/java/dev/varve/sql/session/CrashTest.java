@@ -235,26 +235,24 @@ class CrashTest {
 
   private void transaction(Session session, int step, Random random) {
     if (step == 0 && keys) {
-      session.atomically(
-          () -> {
-            run(session, "CREATE SEQUENCE ids");
-            run(
-                session,
-                "CREATE TABLE k (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n INT, twice INT"
-                    + " GENERATED ALWAYS AS (n * 2) STORED, half INT GENERATED ALWAYS AS (n / 2),"
-                    + " tag BIGINT UNIQUE DEFERRABLE, up INT REFERENCES k ON DELETE SET NULL"
-                    + " INITIALLY DEFERRED)");
-          });
+      session.atomically(() -> {
+        run(session, "CREATE SEQUENCE ids");
+        run(
+            session,
+            "CREATE TABLE k (id INT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, n INT, twice INT"
+                + " GENERATED ALWAYS AS (n * 2) STORED, half INT GENERATED ALWAYS AS (n / 2),"
+                + " tag BIGINT UNIQUE DEFERRABLE, up INT REFERENCES k ON DELETE SET NULL"
+                + " INITIALLY DEFERRED)");
+      });
     } else if (step == 0 && types) {
-      session.atomically(
-          () -> {
-            run(session, "CREATE TYPE e AS ENUM ('l0')");
-            run(session, "CREATE DOMAIN amount AS INT CHECK (VALUE > 0)");
-            run(
-                session,
-                "CREATE TABLE d (e e, a INT[], j JSONB, h INET, c CHAR(3), n amount, PRIMARY KEY"
-                    + " (e, a, j))");
-          });
+      session.atomically(() -> {
+        run(session, "CREATE TYPE e AS ENUM ('l0')");
+        run(session, "CREATE DOMAIN amount AS INT CHECK (VALUE > 0)");
+        run(
+            session,
+            "CREATE TABLE d (e e, a INT[], j JSONB, h INET, c CHAR(3), n amount, PRIMARY KEY"
+                + " (e, a, j))");
+      });
     } else if (step == 0 && series) {
       run(session, "CREATE TABLE s (ts TIMESTAMP, n INT, at POINT) TIMESERIES(ts)");
     } else if (step == 0) {
@@ -347,11 +345,10 @@ class CrashTest {
         .filter(table -> !session.schema().isTemporary(session.schema().entry(table.id())))
         .map(Table::name)
         .sorted()
-        .forEach(
-            name ->
-                state
-                    .append(run(session, "SHOW CREATE TABLE " + name))
-                    .append(run(session, "SELECT * FROM " + name)));
+        .forEach(name ->
+            state
+                .append(run(session, "SHOW CREATE TABLE " + name))
+                .append(run(session, "SELECT * FROM " + name)));
     return state.toString();
   }
 }

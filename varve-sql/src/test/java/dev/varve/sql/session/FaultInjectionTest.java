@@ -47,13 +47,11 @@ class FaultInjectionTest {
     List<FaultScenario> share = sample(all, STATEMENTS, SEED);
     return all.stream()
         .filter(scenario -> scenario.always() || share.contains(scenario))
-        .flatMap(
-            scenario ->
-                scenario.modes().stream()
-                    .map(
-                        mode ->
-                            DynamicTest.dynamicTest(
-                                mode + " " + scenario, () -> injectAll(scenario, mode))));
+        .flatMap(scenario ->
+            scenario.modes().stream()
+                .map(mode ->
+                    DynamicTest.dynamicTest(
+                        mode + " " + scenario, () -> injectAll(scenario, mode))));
   }
 
   private static void injectAll(FaultScenario scenario, Mode mode) {

@@ -30,13 +30,12 @@ class LockStressTest {
       for (int i = 0; i < WORKERS; i++) {
         int worker = i;
         results.add(
-            threads.submit(
-                () -> {
-                  try (Session session = database.session()) {
-                    run(session, "SET lock_timeout = '2min'");
-                    work.accept(session, worker);
-                  }
-                }));
+            threads.submit(() -> {
+              try (Session session = database.session()) {
+                run(session, "SET lock_timeout = '2min'");
+                work.accept(session, worker);
+              }
+            }));
       }
       for (Future<?> result : results) {
         result.get();
@@ -48,18 +47,17 @@ class LockStressTest {
   void workers_take_each_job_once() throws Exception {
     run(main, "CREATE TABLE jobs (id int PRIMARY KEY, runs int)");
     run(main, "INSERT INTO jobs SELECT n, 0 FROM generate_series(1, 600) n");
-    inParallel(
-        (session, _) -> {
-          String taken;
-          do {
-            taken =
-                run(
-                    session,
-                    "UPDATE jobs SET runs = runs + 1 WHERE id IN (SELECT id FROM jobs WHERE runs ="
-                        + " 0 ORDER BY id LIMIT 3 FOR UPDATE SKIP LOCKED) RETURNING id");
-            assertTrue(taken.split(";", -1).length <= 3, taken);
-          } while (!taken.isEmpty());
-        });
+    inParallel((session, _) -> {
+      String taken;
+      do {
+        taken =
+            run(
+                session,
+                "UPDATE jobs SET runs = runs + 1 WHERE id IN (SELECT id FROM jobs WHERE runs ="
+                    + " 0 ORDER BY id LIMIT 3 FOR UPDATE SKIP LOCKED) RETURNING id");
+        assertTrue(taken.split(";", -1).length <= 3, taken);
+      } while (!taken.isEmpty());
+    });
     assertEquals("1,1", run(main, "SELECT min(runs), max(runs) FROM jobs"));
   }
 
@@ -78,19 +76,18 @@ class LockStressTest {
       throws Exception {
     run(main, "CREATE TABLE t (id int PRIMARY KEY, n int)");
     run(main, "INSERT INTO t VALUES (0, 0), (1, 0), (2, 0)");
-    inParallel(
-        (session, worker) -> {
-          for (int round = 0; round < ROUNDS; round++) {
-            session.begin();
-            run(session, worker % 2 == 0 ? exclusive : shared);
-            String seen = run(session, "SELECT n FROM t WHERE id = 1");
-            assertEquals(seen, run(session, "SELECT n FROM t WHERE id = 2"));
-            if (worker % 2 == 0) {
-              run(session, "UPDATE t SET n = ? WHERE id > 0", Integer.parseInt(seen) + 1);
-            }
-            session.commit();
-          }
-        });
+    inParallel((session, worker) -> {
+      for (int round = 0; round < ROUNDS; round++) {
+        session.begin();
+        run(session, worker % 2 == 0 ? exclusive : shared);
+        String seen = run(session, "SELECT n FROM t WHERE id = 1");
+        assertEquals(seen, run(session, "SELECT n FROM t WHERE id = 2"));
+        if (worker % 2 == 0) {
+          run(session, "UPDATE t SET n = ? WHERE id > 0", Integer.parseInt(seen) + 1);
+        }
+        session.commit();
+      }
+    });
     assertEquals("" + ROUNDS * WORKERS / 2, run(main, "SELECT max(n) FROM t"));
   }
 

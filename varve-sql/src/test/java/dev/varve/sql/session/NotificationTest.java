@@ -111,11 +111,8 @@ class NotificationTest {
       run(listener, "LISTEN c");
       holds.set(true);
       CompletableFuture<String> sender =
-          CompletableFuture.supplyAsync(
-              () ->
-                  run(
-                      database.session(),
-                      "INSERT INTO t VALUES (1) RETURNING pg_notify('c', 'row')"));
+          CompletableFuture.supplyAsync(() ->
+              run(database.session(), "INSERT INTO t VALUES (1) RETURNING pg_notify('c', 'row')"));
       applied.join();
       List<Notification> early = listener.takeNotifications(Duration.ofMillis(20));
       synced.complete(null);

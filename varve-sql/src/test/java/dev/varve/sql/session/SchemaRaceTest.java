@@ -103,11 +103,10 @@ class SchemaRaceTest {
 
     transactions.forEach(
         first -> transactions.forEach(second -> pairs.add(new Pair(first, second))));
-    pairs.removeIf(
-        pair ->
-            pair.first.equals(pair.second)
-                || Stream.of(pair.first, pair.second)
-                    .allMatch(sql -> sql.matches("(INSERT|UPDATE|DELETE) .*")));
+    pairs.removeIf(pair ->
+        pair.first.equals(pair.second)
+            || Stream.of(pair.first, pair.second)
+                .allMatch(sql -> sql.matches("(INSERT|UPDATE|DELETE) .*")));
     Collections.shuffle(pairs, new Random(Samples.seed()));
     assertEquals(
         "",
@@ -150,26 +149,25 @@ class SchemaRaceTest {
 
   private Stream<String> anomalies(Pair pair) {
     return Stream.of(Overlap.OPEN, Overlap.SNAPSHOT)
-        .flatMap(
-            overlap -> {
-              Outcome found = play(pair, overlap);
-              List<Pair> orders = new ArrayList<>(List.of(pair, new Pair(pair.second, pair.first)));
-              if (overlap == Overlap.SNAPSHOT) {
-                // The second may fail for a conflict, or because it does not see the first.
-                orders.add(new Pair(pair.first, "SELECT 1 / 0"));
-              }
-              return orders.stream().map(this::serial).anyMatch(found::equals)
-                  ? Stream.empty()
-                  : Stream.of(
-                      "%s %s: %d committed, leaving %s"
-                          .formatted(
-                              overlap,
-                              pair,
-                              found.committed.size(),
-                              found.state.stream()
-                                  .filter(line -> !serial(pair).state.contains(line))
-                                  .toList()));
-            });
+        .flatMap(overlap -> {
+          Outcome found = play(pair, overlap);
+          List<Pair> orders = new ArrayList<>(List.of(pair, new Pair(pair.second, pair.first)));
+          if (overlap == Overlap.SNAPSHOT) {
+            // The second may fail for a conflict, or because it does not see the first.
+            orders.add(new Pair(pair.first, "SELECT 1 / 0"));
+          }
+          return orders.stream().map(this::serial).anyMatch(found::equals)
+              ? Stream.empty()
+              : Stream.of(
+                  "%s %s: %d committed, leaving %s"
+                      .formatted(
+                          overlap,
+                          pair,
+                          found.committed.size(),
+                          found.state.stream()
+                              .filter(line -> !serial(pair).state.contains(line))
+                              .toList()));
+        });
   }
 
   private Outcome serial(Pair pair) {

@@ -68,11 +68,10 @@ public final class Scripts {
   public static String run(Session session, String sql, Object... parameters) {
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.toList().stream()
-          .map(
-              row ->
-                  row.stream()
-                      .map(v -> v == null ? "NULL" : Values.toText(v))
-                      .collect(Collectors.joining(",")))
+          .map(row ->
+              row.stream()
+                  .map(v -> v == null ? "NULL" : Values.toText(v))
+                  .collect(Collectors.joining(",")))
           .collect(Collectors.joining(";"));
     }
   }

@@ -114,10 +114,9 @@ class SequenceTest {
       try (Database database = Database.through(leader)) {
         run(database.session(), "CREATE SEQUENCE s");
         IntStream.range(0, 4)
-            .mapToObj(
-                _ ->
-                    CompletableFuture.runAsync(
-                        () -> seen.addAll(take(database, 5000)), task -> new Thread(task).start()))
+            .mapToObj(_ ->
+                CompletableFuture.runAsync(
+                    () -> seen.addAll(take(database, 5000)), task -> new Thread(task).start()))
             .toList()
             .forEach(CompletableFuture::join);
       }

@@ -367,14 +367,13 @@ class BorrowedTablesTest {
     store.flush();
     observer = _ -> {};
     assertEquals(5, Set.copyOf(states).size());
-    cuts.forEach(
-        (image, acknowledged) -> {
-          try (Database recovered = Database.owning(open(image))) {
-            assertTrue(states.indexOf(state.apply(recovered)) >= acknowledged);
-            assertEquals(List.of(), recovered.verify().problems());
-            Scripts.check(recovered, "DROP TABLE IF EXISTS t\nDROP DATABASE IF EXISTS a");
-            assertEquals(0, storedEntries(recovered.store()));
-          }
-        });
+    cuts.forEach((image, acknowledged) -> {
+      try (Database recovered = Database.owning(open(image))) {
+        assertTrue(states.indexOf(state.apply(recovered)) >= acknowledged);
+        assertEquals(List.of(), recovered.verify().problems());
+        Scripts.check(recovered, "DROP TABLE IF EXISTS t\nDROP DATABASE IF EXISTS a");
+        assertEquals(0, storedEntries(recovered.store()));
+      }
+    });
   }
 }

@@ -113,10 +113,9 @@ class LargeTransactionTest {
       boolean stages = names.stream().anyMatch(name -> name.endsWith(":staging"));
       boolean applies =
           StackWalker.getInstance()
-              .walk(
-                  frames ->
-                      frames.anyMatch(
-                          frame -> frame.getClassName().equals(StagedCommit.class.getName())));
+              .walk(frames ->
+                  frames.anyMatch(
+                      frame -> frame.getClassName().equals(StagedCommit.class.getName())));
       if (applies && onlyApplier != null && onlyApplier != Thread.currentThread()) {
         throw new DiskFullException("full", new IOException("injected"));
       }

@@ -73,21 +73,19 @@ class TimeZoneTest {
 
   @Test
   void released_database_stays_in_utc_until_its_owner_sets_a_zone() {
-    opened(
-        session -> {
-          run(session, "CREATE TABLE t (n int)");
-          run(session, "DROP TABLE t");
-        });
+    opened(session -> {
+      run(session, "CREATE TABLE t (n int)");
+      run(session, "DROP TABLE t");
+    });
     store
         .findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME)
         .orElseThrow()
         .put(new byte[] {'h'}, ByteBuffer.allocate(8).putInt(1).putInt(7).array());
     assertZones("UTC", "UTC", "UTC");
-    opened(
-        session -> {
-          run(session, "CREATE TABLE t (n int)");
-          run(session, "ALTER DATABASE varve SET lock_timeout = '3s'");
-        });
+    opened(session -> {
+      run(session, "CREATE TABLE t (n int)");
+      run(session, "ALTER DATABASE varve SET lock_timeout = '3s'");
+    });
     assertZones("UTC", "UTC", "UTC");
     opened(session -> run(session, "ALTER DATABASE varve SET TIME ZONE 'Europe/Berlin'"));
     assertZones("Europe/Berlin", "Europe/Berlin", "Asia/Tokyo");
@@ -95,24 +93,22 @@ class TimeZoneTest {
 
   @Test
   void database_settings_are_checked_and_transactional() {
-    opened(
-        session -> {
-          for (String bad : List.of("timezone = 'Nowhere'", "no_such = 1", "server_version = 1")) {
-            assertThrows(SqlException.class, () -> run(session, "ALTER DATABASE varve SET " + bad));
-          }
-          run(session, "ALTER DATABASE varve SET search_path = a, \"B\"");
-          run(session, "ALTER DATABASE varve SET app.region = 'north'");
-          run(session, "BEGIN");
-          run(session, "ALTER DATABASE varve SET DateStyle = German");
-          run(session, "ROLLBACK");
-          assertNotEquals("a, \"B\"", run(session, "SHOW search_path"));
-        });
-    opened(
-        session -> {
-          assertEquals("a, \"B\"", run(session, "SHOW search_path"));
-          assertEquals("north", run(session, "SHOW app.region"));
-          assertEquals("ISO, MDY", run(session, "SHOW DateStyle"));
-        });
+    opened(session -> {
+      for (String bad : List.of("timezone = 'Nowhere'", "no_such = 1", "server_version = 1")) {
+        assertThrows(SqlException.class, () -> run(session, "ALTER DATABASE varve SET " + bad));
+      }
+      run(session, "ALTER DATABASE varve SET search_path = a, \"B\"");
+      run(session, "ALTER DATABASE varve SET app.region = 'north'");
+      run(session, "BEGIN");
+      run(session, "ALTER DATABASE varve SET DateStyle = German");
+      run(session, "ROLLBACK");
+      assertNotEquals("a, \"B\"", run(session, "SHOW search_path"));
+    });
+    opened(session -> {
+      assertEquals("a, \"B\"", run(session, "SHOW search_path"));
+      assertEquals("north", run(session, "SHOW app.region"));
+      assertEquals("ISO, MDY", run(session, "SHOW DateStyle"));
+    });
   }
 
   @Test
@@ -123,68 +119,65 @@ class TimeZoneTest {
 
   @Test
   void ttl_keeps_local_times_that_were_written_west_of_greenwich() {
-    opened(
-        session -> {
-          run(session, "SET timezone = 'UTC'");
-          run(session, "CREATE TABLE heat (ts timestamp DEFAULT now(), n int) TIMESERIES(ts)");
-          run(session, "SET timezone = 'Pacific/Honolulu'");
-          run(session, "INSERT INTO heat (n) VALUES (1)");
-          run(session, "INSERT INTO heat VALUES (localtimestamp - interval '50 min', 2)");
-          run(session, "INSERT INTO heat VALUES (localtimestamp - interval '70 min', 3)");
-          run(session, "SET timezone = 'Asia/Tokyo'");
-          run(session, "INSERT INTO heat (n) VALUES (4)");
-          run(session, "ALTER TABLE heat SET (ttl = '1 hour')");
-        });
+    opened(session -> {
+      run(session, "SET timezone = 'UTC'");
+      run(session, "CREATE TABLE heat (ts timestamp DEFAULT now(), n int) TIMESERIES(ts)");
+      run(session, "SET timezone = 'Pacific/Honolulu'");
+      run(session, "INSERT INTO heat (n) VALUES (1)");
+      run(session, "INSERT INTO heat VALUES (localtimestamp - interval '50 min', 2)");
+      run(session, "INSERT INTO heat VALUES (localtimestamp - interval '70 min', 3)");
+      run(session, "SET timezone = 'Asia/Tokyo'");
+      run(session, "INSERT INTO heat (n) VALUES (4)");
+      run(session, "ALTER TABLE heat SET (ttl = '1 hour')");
+    });
     opened(session -> assertEquals("1;2;4", run(session, "SELECT n FROM heat ORDER BY n")));
   }
 
   @Test
   void time_series_hold_infinities_and_years_bc() {
-    opened(
-        session -> {
-          run(session, "CREATE TABLE s (ts timestamptz, day date, v numeric(4, 1)) TIMESERIES(ts)");
-          run(
-              session,
-              "INSERT INTO s SELECT to_timestamp(n), date '2024-01-01' + n, 1.5 FROM"
-                  + " generate_series(1, 600) n UNION ALL VALUES (timestamptz 'infinity', date"
-                  + " '-infinity', 'NaN'::numeric), ('-infinity', 'infinity', 1), ('0044-03-15"
-                  + " 00:00Z BC', '0044-03-15 BC', 2)");
-          assertEquals(
-              "-infinity,infinity,-infinity,infinity,NaN",
-              run(session, "SELECT min(ts), max(ts), min(day), max(day), sum(v) FROM s"));
-          assertEquals("1", run(session, "SELECT count(*) FROM s WHERE ts >= 'infinity'"));
-          assertEquals("2", run(session, "SELECT count(*) FROM s WHERE ts < 'epoch'"));
-          assertEquals("1", run(session, "SELECT count(*) FROM s WHERE v > 100"));
-          assertEquals(
-              "-infinity,1;0044-03-15 00:00:00+00 BC,1;1970-01-01 00:00:00+00,600;infinity,1",
-              run(session, "SELECT time_bucket('1h', ts), count(*) FROM s GROUP BY 1 ORDER BY 1"));
-          run(session, "ALTER TABLE s SET (ttl = '1 day')");
-        });
+    opened(session -> {
+      run(session, "CREATE TABLE s (ts timestamptz, day date, v numeric(4, 1)) TIMESERIES(ts)");
+      run(
+          session,
+          "INSERT INTO s SELECT to_timestamp(n), date '2024-01-01' + n, 1.5 FROM"
+              + " generate_series(1, 600) n UNION ALL VALUES (timestamptz 'infinity', date"
+              + " '-infinity', 'NaN'::numeric), ('-infinity', 'infinity', 1), ('0044-03-15"
+              + " 00:00Z BC', '0044-03-15 BC', 2)");
+      assertEquals(
+          "-infinity,infinity,-infinity,infinity,NaN",
+          run(session, "SELECT min(ts), max(ts), min(day), max(day), sum(v) FROM s"));
+      assertEquals("1", run(session, "SELECT count(*) FROM s WHERE ts >= 'infinity'"));
+      assertEquals("2", run(session, "SELECT count(*) FROM s WHERE ts < 'epoch'"));
+      assertEquals("1", run(session, "SELECT count(*) FROM s WHERE v > 100"));
+      assertEquals(
+          "-infinity,1;0044-03-15 00:00:00+00 BC,1;1970-01-01 00:00:00+00,600;infinity,1",
+          run(session, "SELECT time_bucket('1h', ts), count(*) FROM s GROUP BY 1 ORDER BY 1"));
+      run(session, "ALTER TABLE s SET (ttl = '1 day')");
+    });
     opened(session -> assertEquals("infinity", run(session, "SELECT ts FROM s")));
   }
 
   @Test
   void comparisons_with_an_instant_use_the_index_of_a_local_time() {
-    opened(
-        session -> {
-          run(session, "CREATE TABLE t (ts timestamp, day date, tz timestamptz, n int)");
-          run(
-              session,
-              "INSERT INTO t SELECT g, g, g FROM generate_series(timestamp '2020-01-01',"
-                  + " '2022-01-01', '1 day') g");
-          for (String column : List.of("ts", "day", "tz")) {
-            run(session, "CREATE INDEX by_" + column + " ON t (" + column + ")");
-            for (String test :
-                List.of(
-                    "= now()",
-                    "BETWEEN now() - interval '1 day' AND now()",
-                    "= localtimestamp",
-                    "= '2024-07-01'",
-                    "IN (now(), now() + interval '1 day')")) {
-              String plan = run(session, "EXPLAIN SELECT n FROM t WHERE " + column + " " + test);
-              assertTrue(plan.contains("by_" + column), column + " " + test + ": " + plan);
-            }
-          }
-        });
+    opened(session -> {
+      run(session, "CREATE TABLE t (ts timestamp, day date, tz timestamptz, n int)");
+      run(
+          session,
+          "INSERT INTO t SELECT g, g, g FROM generate_series(timestamp '2020-01-01',"
+              + " '2022-01-01', '1 day') g");
+      for (String column : List.of("ts", "day", "tz")) {
+        run(session, "CREATE INDEX by_" + column + " ON t (" + column + ")");
+        for (String test :
+            List.of(
+                "= now()",
+                "BETWEEN now() - interval '1 day' AND now()",
+                "= localtimestamp",
+                "= '2024-07-01'",
+                "IN (now(), now() + interval '1 day')")) {
+          String plan = run(session, "EXPLAIN SELECT n FROM t WHERE " + column + " " + test);
+          assertTrue(plan.contains("by_" + column), column + " " + test + ": " + plan);
+        }
+      }
+    });
   }
 }

@@ -66,24 +66,23 @@ class UnreadValuesTest {
         SELECT pg_create_logical_replication_slot('slot', 'pgoutput')
         """
             .replace("TYPE", type));
-    withoutPieces(
-        () -> {
-          runAll(
-              """
-              UPDATE t SET n = n + 1 WHERE id = 1
-              UPDATE t SET n = n + 1 WHERE v IS NOT NULL RETURNING id, n
-              UPDATE t SET n = n + 1 WHERE id = 2 AND v IS NOT NULL
-              INSERT INTO t (id) VALUES (3) ON CONFLICT (id) DO UPDATE SET n = t.n + 1
-              MERGE INTO t USING (SELECT 4 id) s ON s.id = t.id WHEN MATCHED THEN UPDATE SET n = 2
-              WITH changed AS (UPDATE t SET n = 2 WHERE id = 5) SELECT
-              UPDATE owner SET id = 2
-              UPDATE plain SET id = -id, slug = 'new' WHERE id = 6
-              """);
-          assertEquals("f", run(session, "SELECT (v IS NULL)::char FROM t WHERE id = 1"));
-          assertEquals("40,45", run(session, "SELECT count(v), sum(n) FROM t"));
-          assertEquals("0", run(session, "SELECT id FROM t WHERE v IS NULL ORDER BY slug"));
-          assertEquals("!XX001", Scripts.outcome(session, "SELECT v FROM t").substring(0, 6));
-        });
+    withoutPieces(() -> {
+      runAll(
+          """
+          UPDATE t SET n = n + 1 WHERE id = 1
+          UPDATE t SET n = n + 1 WHERE v IS NOT NULL RETURNING id, n
+          UPDATE t SET n = n + 1 WHERE id = 2 AND v IS NOT NULL
+          INSERT INTO t (id) VALUES (3) ON CONFLICT (id) DO UPDATE SET n = t.n + 1
+          MERGE INTO t USING (SELECT 4 id) s ON s.id = t.id WHEN MATCHED THEN UPDATE SET n = 2
+          WITH changed AS (UPDATE t SET n = 2 WHERE id = 5) SELECT
+          UPDATE owner SET id = 2
+          UPDATE plain SET id = -id, slug = 'new' WHERE id = 6
+          """);
+      assertEquals("f", run(session, "SELECT (v IS NULL)::char FROM t WHERE id = 1"));
+      assertEquals("40,45", run(session, "SELECT count(v), sum(n) FROM t"));
+      assertEquals("0", run(session, "SELECT id FROM t WHERE v IS NULL ORDER BY slug"));
+      assertEquals("!XX001", Scripts.outcome(session, "SELECT v FROM t").substring(0, 6));
+    });
     Scripts.check(
         database,
         """

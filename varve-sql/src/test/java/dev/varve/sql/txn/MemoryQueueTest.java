@@ -49,10 +49,9 @@ class MemoryQueueTest {
   }
 
   private static MemoryQueue.Ticket enterAtOnce(MemoryQueue.Ticket ticket) {
-    ticket.enter(
-        () -> {
-          throw new AssertionError("the statement had to wait");
-        });
+    ticket.enter(() -> {
+      throw new AssertionError("the statement had to wait");
+    });
     return ticket;
   }
 
@@ -61,14 +60,13 @@ class MemoryQueueTest {
     MemoryQueue.Ticket first = enterAtOnce(ticket(session(), HEAVY));
     Activity second = session();
     ticket(second, HEAVY)
-        .enter(
-            () -> {
-              enterAtOnce(first);
-              if (polls.incrementAndGet() == POLLS) {
-                assertTrue(second.waitsForMemory);
-                first.leave();
-              }
-            });
+        .enter(() -> {
+          enterAtOnce(first);
+          if (polls.incrementAndGet() == POLLS) {
+            assertTrue(second.waitsForMemory);
+            first.leave();
+          }
+        });
     assertEquals(POLLS, polls.get());
     assertFalse(second.waitsForMemory);
   }
@@ -114,11 +112,10 @@ class MemoryQueueTest {
     MemoryQueue.Ticket idle = enterAtOnce(ticket(session(), HEAVY));
     MemoryQueue.Ticket second = ticket(session(), HEAVY);
     second.enter(() -> {});
-    idle.enter(
-        () -> {
-          polls.incrementAndGet();
-          second.leave();
-        });
+    idle.enter(() -> {
+      polls.incrementAndGet();
+      second.leave();
+    });
     assertEquals(1, polls.get());
   }
 

@@ -81,8 +81,14 @@ final class LmdbStore implements OrderedStore, TransactionalStore {
     env =
         Env.builder()
             .mapSize(Math.max(MAP_BYTES_MIN, settings.entries() * MAP_BYTES_EACH))
-            .flags(flags.toArray(EnvFlags[]::new)).open(directory);
-    dbi = env.dbiBuilder().name("bench".getBytes(UTF_8)).defaultComparator().flags(DbiFlags.MDB_CREATE).open();
+            .flags(flags.toArray(EnvFlags[]::new))
+            .open(directory);
+    dbi =
+        env.dbiBuilder()
+            .name("bench".getBytes(UTF_8))
+            .defaultComparator()
+            .flags(DbiFlags.MDB_CREATE)
+            .open();
   }
 
   private Txn<ByteBuffer> reader() {

@@ -181,23 +181,20 @@ final class HashJoin extends Operator {
     Partitions probes = new Partitions(workspace, left.types, keyCount, level).addAll(probing);
     closeAfterSteps(probes::close);
     IntStream.range(0, Partitions.COUNT)
-        .forEach(
-            i ->
-                steps.push(
-                    () ->
-                        join(
-                            builds.read(i),
-                            () -> probes.read(i),
-                            builds.isSkewed(i) ? MAX_LEVELS : level + 1)));
+        .forEach(i ->
+            steps.push(() ->
+                join(
+                    builds.read(i),
+                    () -> probes.read(i),
+                    builds.isSkewed(i) ? MAX_LEVELS : level + 1)));
   }
 
   private void joinPiece(RowTable piece, boolean last, Source build, Spool rows, BitSet matched) {
     if (!last) {
-      steps.push(
-          () -> {
-            RowTable next = new RowTable(workspace, right.types, keyCount);
-            joinPiece(next, next.load(build), build, rows, matched);
-          });
+      steps.push(() -> {
+        RowTable next = new RowTable(workspace, right.types, keyCount);
+        joinPiece(next, next.load(build), build, rows, matched);
+      });
     }
     current = probe.start(use(piece), rows.read(), matched, last);
   }

@@ -151,11 +151,10 @@ public final class OperatorBuilder {
     Evaluator[] compiled = compiler(node.layout).compileAll(values);
     boolean wide =
         values.stream()
-            .anyMatch(
-                v ->
-                    !(v instanceof Var)
-                        && v.type().layout() == SqlType.Layout.OBJECT
-                        && !v.type().isNumeric());
+            .anyMatch(v ->
+                !(v instanceof Var)
+                    && v.type().layout() == SqlType.Layout.OBJECT
+                    && !v.type().isNumeric());
     Operator input = checked(OneByOne.before(environment, values, node.operator));
     return checked(
         wide
@@ -384,11 +383,10 @@ public final class OperatorBuilder {
     Node input = build(filter.input(), plus(needed, filter.conditions()));
     List<Scalar> fixed =
         filter.conditions().stream()
-            .filter(
-                c ->
-                    Scalars.any(c, part -> part instanceof Var || part instanceof Subquery)
-                        ? Scalars.cannotFail(c) && !Scalars.reads(c, input.layout)
-                        : !Scalars.isVolatile(c))
+            .filter(c ->
+                Scalars.any(c, part -> part instanceof Var || part instanceof Subquery)
+                    ? Scalars.cannotFail(c) && !Scalars.reads(c, input.layout)
+                    : !Scalars.isVolatile(c))
             .toList();
     Operator rows =
         fixed.isEmpty()
@@ -420,12 +418,11 @@ public final class OperatorBuilder {
       Operator input, Rel.Filter filter, List<Var> layout, List<Scalar> tested) {
     List<Scalar> guards =
         filter.conditions().stream()
-            .filter(
-                c ->
-                    !tested.contains(c)
-                        && !Scalars.reads(c, layout)
-                        && Effect.of(c) == Effect.NONE
-                        && Scalars.subqueries(List.of(c)).isEmpty())
+            .filter(c ->
+                !tested.contains(c)
+                    && !Scalars.reads(c, layout)
+                    && Effect.of(c) == Effect.NONE
+                    && Scalars.subqueries(List.of(c)).isEmpty())
             .toList();
     if (guards.isEmpty()) {
       return input;
@@ -448,10 +445,9 @@ public final class OperatorBuilder {
     // A volatile function runs even if nothing reads its result.
     List<Var> columns =
         IntStream.range(0, compute.columns().size())
-            .filter(
-                i ->
-                    needed.contains(compute.columns().get(i))
-                        || Scalars.isVolatile(compute.values().get(i)))
+            .filter(i ->
+                needed.contains(compute.columns().get(i))
+                    || Scalars.isVolatile(compute.values().get(i)))
             .mapToObj(compute.columns()::get)
             .toList();
     Node node =

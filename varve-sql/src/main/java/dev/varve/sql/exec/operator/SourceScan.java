@@ -239,14 +239,13 @@ sealed class SourceScan extends Operator {
     Comparator<Object> order = Values::compare;
     PriorityQueue<Object> best = new PriorityQueue<>(greatest ? order : order.reversed());
     try (RowCursor cursor = statement.scan(table, new int[0])) {
-      cursor.summarize(
-          segment -> {
-            Object extreme = segment.extreme(ranked, greatest);
-            if (extreme != null && best.add(extreme) && best.size() > count) {
-              best.remove();
-            }
-            return true;
-          });
+      cursor.summarize(segment -> {
+        Object extreme = segment.extreme(ranked, greatest);
+        if (extreme != null && best.add(extreme) && best.size() > count) {
+          best.remove();
+        }
+        return true;
+      });
       ColumnVector[] none = {};
       while (cursor.nextBatch(none, Batch.MAX_ROWS) > 0) {
         // The rows of changed segments can only improve on the bound.

@@ -58,11 +58,10 @@ final class Statistics {
   /// Returns a variance or standard deviation of floats that takes its argument twice.
   static AggregateFunction.Fold spreadOfPairs(int lost, boolean root) {
     return () ->
-        new Pairs(
-            p ->
-                p.n <= lost
-                    ? null
-                    : (Object) (root ? Math.sqrt(p.xx / (p.n - lost)) : p.xx / (p.n - lost)));
+        new Pairs(p ->
+            p.n <= lost
+                ? null
+                : (Object) (root ? Math.sqrt(p.xx / (p.n - lost)) : p.xx / (p.n - lost)));
   }
 
   /// The variance of exact numbers, from their sum and the sum of their squares.

@@ -90,14 +90,13 @@ final class RelationFunctions {
         .filter(trigger -> trigger.timing() == RoutineCommand.Timing.INSTEAD_OF)
         .flatMap(trigger -> trigger.events().stream())
         .distinct()
-        .mapToLong(
-            event ->
-                switch (event) {
-                  case INSERT -> INSERT;
-                  case UPDATE -> UPDATE;
-                  case DELETE -> DELETE;
-                  default -> 0;
-                })
+        .mapToLong(event ->
+            switch (event) {
+              case INSERT -> INSERT;
+              case UPDATE -> UPDATE;
+              case DELETE -> DELETE;
+              default -> 0;
+            })
         .sum();
   }
 

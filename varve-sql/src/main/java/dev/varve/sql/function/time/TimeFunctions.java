@@ -196,11 +196,10 @@ final class TimeFunctions {
   /// Adds the functions that PostgreSQL lacks. Their counts since 1970 ignore the session's zone.
   private static void addShorthands(Builtins f) {
     Map.of("micros", 1L, "millis", 1000L, "secs", 1_000_000L)
-        .forEach(
-            (unit, factor) ->
-                f.add(
-                    "timestamp_" + unit + "(bigint) timestamp",
-                    a -> DateTimes.timestamp(DateTimes.checked(times(a.integer(0), factor)))));
+        .forEach((unit, factor) ->
+            f.add(
+                "timestamp_" + unit + "(bigint) timestamp",
+                a -> DateTimes.timestamp(DateTimes.checked(times(a.integer(0), factor)))));
     f.add(
         "timestamp_nanos(bigint) timestamptz",
         a -> DateTimes.instant(SeriesTimes.toMicros(a.integer(0), SqlType.BIGINT)));

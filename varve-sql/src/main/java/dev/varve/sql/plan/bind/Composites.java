@@ -100,11 +100,10 @@ record Composites(Binder binder, Scope scope) {
             ? Coercion.common(binder.types.keepingText(values), "ARRAY")
             : nested ? declared : declared.element();
     SqlType part = common.kind() == SqlType.Kind.NULL ? SqlType.TEXT : common.unconstrained();
-    values.replaceAll(
-        value ->
-            declared == null
-                ? binder.types.cast(value, part)
-                : binder.types.castExplicitly(value, part));
+    values.replaceAll(value ->
+        declared == null
+            ? binder.types.cast(value, part)
+            : binder.types.castExplicitly(value, part));
     SqlType type = part.array();
     return call(
         "ARRAY", type, values, part.isArray() ? Primitive.STACK : Primitive.ARRAY, ACCEPTS_NULL);

@@ -568,9 +568,8 @@ final class DmlBinder {
         clause.assignments().isEmpty()
             ? List.of()
             : newRow(clause.assignments(), visible).stream().map(excluded::expand).toList();
-    rowSources.replaceAll(
-        (_, source) ->
-            new Command.RowSource((Subquery) excluded.expand(source.query()), source.columns()));
+    rowSources.replaceAll((_, source) ->
+        new Command.RowSource((Subquery) excluded.expand(source.query()), source.columns()));
     Scalar condition =
         excluded.expand(
             Scalars.join(Op.AND, new ExprBinder(binder, visible).conditions(clause.where())));
@@ -578,13 +577,12 @@ final class DmlBinder {
     // The key counts as read.
     boolean readsKey =
         clause.constraint() != null || !clause.key().isEmpty() || !clause.assignments().isEmpty();
-    named.requireSelect(
-        field ->
-            excluded.isRead(field)
-                || (readsKey
-                    && named.isStored(field)
-                    && arbiters.stream()
-                        .anyMatch(key -> key.columns().contains(field.column().ordinal()))));
+    named.requireSelect(field ->
+        excluded.isRead(field)
+            || (readsKey
+                && named.isStored(field)
+                && arbiters.stream()
+                    .anyMatch(key -> key.columns().contains(field.column().ordinal()))));
     return new Command.Upsert(arbiters, excluded.columns, row, condition);
   }
 }

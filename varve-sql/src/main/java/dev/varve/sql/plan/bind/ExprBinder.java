@@ -312,17 +312,15 @@ final class ExprBinder {
           .withHint("Cast an operand to vector, whose elements are 32-bit floats.");
     }
     // Arithmetic reads an array of numbers as a vector.
-    operands.replaceAll(
-        each ->
-            each.type().isArray() && each.type().element().isNumeric()
-                ? types.cast(each, SqlType.VECTOR)
-                : each);
+    operands.replaceAll(each ->
+        each.type().isArray() && each.type().element().isNumeric()
+            ? types.cast(each, SqlType.VECTOR)
+            : each);
     if ((operator.equals("%") && SearchOperators.areTexts(operands))
         || operands.stream()
-            .anyMatch(
-                operand ->
-                    operand.type().kind() == SqlType.Kind.OTHER
-                        && !TimeArithmetic.isTime(operand.type()))) {
+            .anyMatch(operand ->
+                operand.type().kind() == SqlType.Kind.OTHER
+                    && !TimeArithmetic.isTime(operand.type()))) {
       return function(operator, operands);
     }
     return operator.equals("-") && TextOperands.isJson(operands.getFirst())

@@ -108,10 +108,8 @@ final class QueryBinder {
           case Query.ValueRows b -> sorted(values(b, scope), order, scope);
           case Query.SetOperation b -> {
             if (!order.stream()
-                .allMatch(
-                    key ->
-                        key.expr() instanceof Expr.ColumnName
-                            || key.expr() instanceof Expr.Literal)) {
+                .allMatch(key ->
+                    key.expr() instanceof Expr.ColumnName || key.expr() instanceof Expr.Literal)) {
               binder.strict.reject(
                   SqlState.FEATURE_NOT_SUPPORTED, "invalid UNION/INTERSECT/EXCEPT ORDER BY clause");
             }
@@ -189,11 +187,10 @@ final class QueryBinder {
             "both sides of " + operation.kind() + " must have the same number of columns");
       }
       return IntStream.range(0, left.columns().size())
-          .mapToObj(
-              i ->
-                  Coercion.common(
-                      binder.types.keepingText(List.of(left.definition(i), right.definition(i))),
-                      operation.kind().name()))
+          .mapToObj(i ->
+              Coercion.common(
+                  binder.types.keepingText(List.of(left.definition(i), right.definition(i))),
+                  operation.kind().name()))
           .toList();
     } catch (SqlException e) {
       throw e.at(operation.position());
@@ -267,13 +264,12 @@ final class QueryBinder {
     List<Var> marks = marks();
     List<SetCall> counts =
         marks.stream()
-            .map(
-                mark ->
-                    new SetCall(
-                        new Var("count(" + mark + ")", SqlType.BIGINT),
-                        AggregateFunction.Form.PLAIN,
-                        AggregateFunction.Intrinsic.COUNT,
-                        List.of(mark)))
+            .map(mark ->
+                new SetCall(
+                    new Var("count(" + mark + ")", SqlType.BIGINT),
+                    AggregateFunction.Form.PLAIN,
+                    AggregateFunction.Intrinsic.COUNT,
+                    List.of(mark)))
             .toList();
     Rel both =
         new Rel.Union(

@@ -192,10 +192,9 @@ final class SelectBinder {
     Scalar value = list.values().get(index);
     boolean hasSets =
         select.groupBy().stream()
-            .anyMatch(
-                each ->
-                    each instanceof Expr.Operation set
-                        && set.operator().matches("rollup|cube|grouping sets|distinct"));
+            .anyMatch(each ->
+                each instanceof Expr.Operation set
+                    && set.operator().matches("rollup|cube|grouping sets|distinct"));
     if (hasSets && keyEntries.computeIfAbsent(value, _ -> index) != index) {
       list.values()
           .set(
@@ -214,18 +213,15 @@ final class SelectBinder {
     Var time =
         scope.fields.stream()
             .map(Scope.Field::column)
-            .filter(
-                c ->
-                    c.isNanoseconds()
-                        || (c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE))
+            .filter(c ->
+                c.isNanoseconds()
+                    || (c.type().isDateTime() && c.type().kind() != SqlType.Kind.DATE))
             .min(
                 Comparator.comparing(
                     c -> c.table() == null || c.table().timeColumn() != c.ordinal()))
-            .orElseThrow(
-                () ->
-                    new SqlException(
-                            SqlState.UNDEFINED_COLUMN, "LATEST BY needs a timestamp column")
-                        .at(select.latestBy().getFirst().position()));
+            .orElseThrow(() ->
+                new SqlException(SqlState.UNDEFINED_COLUMN, "LATEST BY needs a timestamp column")
+                    .at(select.latestBy().getFirst().position()));
     time.markUsed();
     Projection keys = new Projection(input);
     List<Var> partition = exprs.bindAll(select.latestBy()).stream().map(keys::add).toList();

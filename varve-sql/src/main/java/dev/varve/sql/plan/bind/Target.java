@@ -217,10 +217,9 @@ final class Target {
     }
     List<Column> shown = binder.schema().entry(relations.getFirst()).definition().columns();
     return IntStream.range(0, shown.size())
-        .noneMatch(
-            i ->
-                fields().get(i).column().equals(scan.columns().get(ordinal))
-                    && shown.get(i).defaultSql() != null);
+        .noneMatch(i ->
+            fields().get(i).column().equals(scan.columns().get(ordinal))
+                && shown.get(i).defaultSql() != null);
   }
 
   /// Returns whether a field is a column of the table itself.

@@ -122,11 +122,9 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
     SortKey order = sort.keys().getFirst();
     Limit from =
         limits.stream()
-            .filter(
-                each ->
-                    each.upper == order.descending()
-                        && each.written.equals(
-                            computed.getOrDefault(order.column(), order.column())))
+            .filter(each ->
+                each.upper == order.descending()
+                    && each.written.equals(computed.getOrDefault(order.column(), order.column())))
             .findFirst()
             .orElse(null);
     // A conversion to a float can make different values tie.

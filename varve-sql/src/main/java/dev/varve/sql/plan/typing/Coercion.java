@@ -241,14 +241,13 @@ public final class Coercion {
   public List<Scalar> comparable(List<Scalar> values, String what) {
     if (comparesSystemName(values)) {
       return values.stream()
-          .map(
-              value ->
-                  strict.isOn()
-                          && value instanceof Scalar.Constant(String name, SqlType text)
-                          && !declaredText.contains(value)
-                          && LongNames.reachesLimit(name)
-                      ? new Scalar.Constant(LongNames.cut(name), text)
-                      : adopt(value, SqlType.TEXT))
+          .map(value ->
+              strict.isOn()
+                      && value instanceof Scalar.Constant(String name, SqlType text)
+                      && !declaredText.contains(value)
+                      && LongNames.reachesLimit(name)
+                  ? new Scalar.Constant(LongNames.cut(name), text)
+                  : adopt(value, SqlType.TEXT))
           .toList();
     }
     List<Scalar> result = new ArrayList<>(OpenLiterals.beside(values));
@@ -283,11 +282,10 @@ public final class Coercion {
     SqlType type = common(padded == null ? result : withDecisiveFirst(padded, result), what);
     boolean mixes =
         type.isNumeric() || (type.isDateTime() && type.kind() != SqlType.Kind.TIMESTAMPTZ);
-    result.replaceAll(
-        value ->
-            (mixes && value.type().kind() != SqlType.Kind.OTHER) || value.type().isSame(type)
-                ? adopt(value, type)
-                : cast(value, type.unconstrained()));
+    result.replaceAll(value ->
+        (mixes && value.type().kind() != SqlType.Kind.OTHER) || value.type().isSame(type)
+            ? adopt(value, type)
+            : cast(value, type.unconstrained()));
     return result;
   }
 

@@ -115,11 +115,10 @@ public final class Strictness {
     return exactly
         ? all.contains(
             given.stream()
-                .map(
-                    type ->
-                        type.equals(SqlType.VARCHAR) || type.domain() != null
-                            ? ""
-                            : String.valueOf(StrictCasts.nameOf(type)))
+                .map(type ->
+                    type.equals(SqlType.VARCHAR) || type.domain() != null
+                        ? ""
+                        : String.valueOf(StrictCasts.nameOf(type)))
                 .toList())
         : new StrictOverloads(casts, given, true).choose(all) > 0;
   }
@@ -149,15 +148,14 @@ public final class Strictness {
   private void requireSameArrays(String symbol, List<Scalar> operands) {
     List<SqlType> declared =
         operands.stream()
-            .filter(
-                each ->
-                    each instanceof Scalar.Parameter
-                        || (each instanceof Var column && column.table() != null)
-                        || (each instanceof Scalar.Call call
-                            && call.name().equals("ARRAY")
-                            && !call.args().isEmpty()
-                            && call.args().stream()
-                                .allMatch(arg -> typeOf(arg).equals(PseudoType.LITERAL))))
+            .filter(each ->
+                each instanceof Scalar.Parameter
+                    || (each instanceof Var column && column.table() != null)
+                    || (each instanceof Scalar.Call call
+                        && call.name().equals("ARRAY")
+                        && !call.args().isEmpty()
+                        && call.args().stream()
+                            .allMatch(arg -> typeOf(arg).equals(PseudoType.LITERAL))))
             .map(this::typeOf)
             .filter(type -> type.isArray() && type.element().kind() == SqlType.Kind.TEXT)
             .toList();

@@ -261,11 +261,10 @@ public final class Slots {
         slots.stream()
             .filter(each -> each.name.equals(name))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new SqlException(
-                        SqlState.UNDEFINED_OBJECT,
-                        "replication slot " + Names.quote(name) + " does not exist"));
+            .orElseThrow(() ->
+                new SqlException(
+                    SqlState.UNDEFINED_OBJECT,
+                    "replication slot " + Names.quote(name) + " does not exist"));
     Activity user = slot.user();
     if (user != null && (slot.reader != null || user != session.activity())) {
       throw new SqlException(
@@ -312,11 +311,10 @@ public final class Slots {
     authorize(session);
     while (waits
         && slots.stream()
-            .anyMatch(
-                each ->
-                    each.name.equals(name)
-                        && each.user() != null
-                        && each.user() != session.activity())) {
+            .anyMatch(each ->
+                each.name.equals(name)
+                    && each.user() != null
+                    && each.user() != session.activity())) {
       pause(session);
     }
     Slot slot = take(session, name);

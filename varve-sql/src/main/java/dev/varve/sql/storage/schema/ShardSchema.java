@@ -157,13 +157,12 @@ public final class ShardSchema {
       before.entries().forEach(entry -> changes.put(entry.id(), null));
       EntryCodec.decodeAll(records).forEach(entry -> changes.put(entry.id(), entry));
     } else {
-      records.forEach(
-          (id, bytes) ->
-              changes.put(
-                  id,
-                  bytes.length == 0
-                      ? null
-                      : EntryCodec.decode(bytes, oid -> UserTypes.find(oid, before::find))));
+      records.forEach((id, bytes) ->
+          changes.put(
+              id,
+              bytes.length == 0
+                  ? null
+                  : EntryCodec.decode(bytes, oid -> UserTypes.find(oid, before::find))));
     }
     Catalog after = before;
     for (Map.Entry<Integer, @Nullable Entry> change : changes.entrySet()) {

@@ -362,12 +362,11 @@ final class ForeignKeys {
     Set<List<Integer>> statements = new LinkedHashSet<>();
     required
         .keys()
-        .forEach(
-            parent -> {
-              if (parent.action(key).changesRows()) {
-                statements.add(parent.assigned(key));
-              }
-            });
+        .forEach(parent -> {
+          if (parent.action(key).changesRows()) {
+            statements.add(parent.assigned(key));
+          }
+        });
     for (List<Integer> columns : statements) {
       asOwner(
           declaring,
@@ -464,12 +463,11 @@ final class ForeignKeys {
     try (Backlog<Removal> absent = backlog()) {
       required
           .keys()
-          .forEach(
-              parent -> {
-                if (required.parents().latest(parent.key()) == null) {
-                  absent.add(parent);
-                }
-              });
+          .forEach(parent -> {
+            if (required.parents().latest(parent.key()) == null) {
+              absent.add(parent);
+            }
+          });
       if (!absent.isEmpty()) {
         forEachChild(
             required,
@@ -493,24 +491,22 @@ final class ForeignKeys {
       NavigableMap<byte[], Removal> piece = new TreeMap<>(Arrays::compareUnsigned);
       long[] bytes = {0};
       long bytesMax = 2 * Backlog.bytesMax(context.transaction());
-      parents.forEach(
-          parent -> {
-            if (bytes[0] > bytesMax) {
-              lockChildren(reference, piece, writer.rows, children);
-              piece.clear();
-              bytes[0] = 0;
-            }
-            bytes[0] += piece.put(parent.key(), parent) == null ? Backlog.size(parent) : 0;
-          });
+      parents.forEach(parent -> {
+        if (bytes[0] > bytesMax) {
+          lockChildren(reference, piece, writer.rows, children);
+          piece.clear();
+          bytes[0] = 0;
+        }
+        bytes[0] += piece.put(parent.key(), parent) == null ? Backlog.size(parent) : 0;
+      });
       lockChildren(reference, piece, writer.rows, children);
-      children.forEach(
-          child -> {
-            Node node = writer.rows.lock(context, writer.rows.writes, child.key());
-            Object[] row = writer.read(node);
-            if (row != null && Arrays.equals(parentOf(reference, row), child.parent().key())) {
-              visitor.visit(writer, node, row, child.parent());
-            }
-          });
+      children.forEach(child -> {
+        Node node = writer.rows.lock(context, writer.rows.writes, child.key());
+        Object[] row = writer.read(node);
+        if (row != null && Arrays.equals(parentOf(reference, row), child.parent().key())) {
+          visitor.visit(writer, node, row, child.parent());
+        }
+      });
     }
     writer.placeDisplaced();
   }

@@ -163,11 +163,10 @@ public final class TableWriter implements StatementWriter {
   private boolean checksAtStatementEnd() {
     return table.indexes().stream().anyMatch(index -> index.deferral().deferrable())
         || table.foreignKeys().stream()
-            .anyMatch(
-                key ->
-                    key.deferral().deferrable()
-                        || key.parentId() == table.id()
-                        || table.bound() != null);
+            .anyMatch(key ->
+                key.deferral().deferrable()
+                    || key.parentId() == table.id()
+                    || table.bound() != null);
   }
 
   /// Evaluates a column's default, which may take a value from its sequence.

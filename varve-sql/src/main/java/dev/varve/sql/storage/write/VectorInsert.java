@@ -77,12 +77,11 @@ public final class VectorInsert {
     if (table.isPartitioned()
         || table.bound() != null
         || table.indexes().stream()
-            .anyMatch(
-                index ->
-                    table.space().columnar()
-                        || index.isComputed()
-                        || index.isOutdated()
-                        || index.isExclusion())
+            .anyMatch(index ->
+                table.space().columnar()
+                    || index.isComputed()
+                    || index.isOutdated()
+                    || index.isExclusion())
         || (!table.space().columnar() && table.series() != null)
         || !table.checks().isEmpty()
         || !table.foreignKeys().isEmpty()
@@ -186,11 +185,10 @@ public final class VectorInsert {
       for (int i = 0; i < stored.count(); i++) {
         parts.computeIfAbsent(shards[row++], _ -> new ArrayList<>()).add(stored.get(i));
       }
-      parts.forEach(
-          (shard, part) -> {
-            MessageWriter out = remote.add(shard, RowOperation.INSERT_STORED, table.id());
-            out.list(part, out::bytes);
-          });
+      parts.forEach((shard, part) -> {
+        MessageWriter out = remote.add(shard, RowOperation.INSERT_STORED, table.id());
+        out.list(part, out::bytes);
+      });
     }
 
     new LiveState(context).count(rows, RowCounts.Kind.INSERTED, count);

@@ -179,10 +179,8 @@ class ShardForeignKeyTest {
       Session observer = shards.session();
       setup(SCHEMA, new Random(seed)).forEach(sql -> run(observer, sql));
       IntStream.range(0, 3)
-          .mapToObj(
-              i ->
-                  CompletableFuture.runAsync(
-                      () -> race(shards, new Random(3L * seed + i)), threads))
+          .mapToObj(i ->
+              CompletableFuture.runAsync(() -> race(shards, new Random(3L * seed + i)), threads))
           .toList()
           .forEach(CompletableFuture::join);
       for (String table : TABLES) {

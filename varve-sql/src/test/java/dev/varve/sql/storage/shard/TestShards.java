@@ -174,11 +174,10 @@ public final class TestShards implements AutoCloseable {
     }
     messages.incrementAndGet();
     return answer(other, request)
-        .thenCompose(
-            reply ->
-                other.ended || losesReply.test(to)
-                    ? CompletableFuture.failedFuture(new IOException("no reply"))
-                    : CompletableFuture.completedFuture(reply));
+        .thenCompose(reply ->
+            other.ended || losesReply.test(to)
+                ? CompletableFuture.failedFuture(new IOException("no reply"))
+                : CompletableFuture.completedFuture(reply));
   }
 
   /// Shards with odd numbers are on other nodes, so their senders cannot do their work.
@@ -327,11 +326,10 @@ public final class TestShards implements AutoCloseable {
     Storage target = () -> copy;
     source
         .layerKeyspaces(Storage.LAYER)
-        .forEach(
-            (name, keyspace) ->
-                keyspace
-                    .entries(KeyRange.all(), Integer.MAX_VALUE)
-                    .forEach(entry -> target.keyspace(name).put(entry.key(), entry.value())));
+        .forEach((name, keyspace) ->
+            keyspace
+                .entries(KeyRange.all(), Integer.MAX_VALUE)
+                .forEach(entry -> target.keyspace(name).put(entry.key(), entry.value())));
     return copy;
   }
 
