@@ -6,6 +6,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
@@ -134,7 +135,7 @@ public record Rights(Catalog catalog, Caller caller) {
         pending.addAll(external(next.group()).memberships());
       }
     }
-    return found;
+    return Collections.unmodifiableSet(found);
   }
 
   /// Returns a role and the groups whose privileges it holds.

@@ -177,7 +177,7 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
         found.add(new Target(table, index));
       }
     }
-    return found;
+    return List.copyOf(found);
   }
 
   private static boolean isReferenced(DdlContext ddl, Table table, Index index) {

@@ -157,7 +157,7 @@ final class JdbcConnection extends Unwrappable implements Connection {
       String statement = commands.isEmpty() && !script.hasNext() ? sql : next;
       commands.add(call(() -> session.prepare(statement)));
     }
-    return commands;
+    return List.copyOf(commands);
   }
 
   JdbcPreparedStatement prepare(String sql, @Nullable GeneratedKeys keys, boolean scrolls)

@@ -17,6 +17,7 @@ import dev.varve.sql.type.range.RangeType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -174,7 +175,7 @@ public final class IndexKeys {
       for (byte[] term : context.indexKind(index).terms(index, values)) {
         keys.add(Keys.concat(Keys.term(index, term), rowKey));
       }
-      return keys;
+      return Collections.unmodifiableSet(keys);
     }
     byte[] key = Keys.of(table, index, source, positions, Bands.ofKey(table.space(), rowKey));
     return List.of(

@@ -14,6 +14,7 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +127,7 @@ public record SequenceRecords(SqlStore store) {
         records.add(record);
       }
     }
-    return records;
+    return Collections.unmodifiableList(records);
   }
 
   /// Returns a table whose counters the commit writes and that holds no other live position.

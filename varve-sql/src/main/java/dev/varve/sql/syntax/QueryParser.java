@@ -4,6 +4,7 @@ import dev.varve.sql.syntax.Query.JoinKind;
 import dev.varve.sql.syntax.Query.SetKind;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -317,7 +318,7 @@ final class QueryParser {
       windows.put(name, exprs.calls.window());
       in.chain();
     } while (in.accept(","));
-    return windows;
+    return Collections.unmodifiableMap(windows);
   }
 
   List<Query.Order> orderBy() {

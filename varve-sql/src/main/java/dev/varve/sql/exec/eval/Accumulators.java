@@ -195,7 +195,7 @@ final class Accumulators {
       }
       long value =
           sign > 0 ? Numbers.max(column.longs, batch.size) : Numbers.min(column.longs, batch.size);
-      if (counts[0] == 0 || sign * Long.compare(value, best.longs[0]) > 0) {
+      if (counts[0] == 0 || (sign > 0 ? value > best.longs[0] : value < best.longs[0])) {
         best.longs[0] = value;
         counts[0] = 1;
       }

@@ -73,21 +73,26 @@ final class Numbers {
 
   /// Applies `+`, `-`, `*` or `/`, and returns whether all results are finite.
   static boolean apply(char op, double[] a, double[] b, double[] out, int size) {
-    if (op == '+') {
-      for (int i = 0; i < size; i++) {
-        out[i] = a[i] + b[i];
+    switch (op) {
+      case '+' -> {
+        for (int i = 0; i < size; i++) {
+          out[i] = a[i] + b[i];
+        }
       }
-    } else if (op == '-') {
-      for (int i = 0; i < size; i++) {
-        out[i] = a[i] - b[i];
+      case '-' -> {
+        for (int i = 0; i < size; i++) {
+          out[i] = a[i] - b[i];
+        }
       }
-    } else if (op == '*') {
-      for (int i = 0; i < size; i++) {
-        out[i] = a[i] * b[i];
+      case '*' -> {
+        for (int i = 0; i < size; i++) {
+          out[i] = a[i] * b[i];
+        }
       }
-    } else {
-      for (int i = 0; i < size; i++) {
-        out[i] = a[i] / b[i];
+      default -> {
+        for (int i = 0; i < size; i++) {
+          out[i] = a[i] / b[i];
+        }
       }
     }
     // Adding to an exponent of all ones carries into the sign.

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Implicit conversions. A string literal, a text parameter or `NULL` takes its context's type.
@@ -248,7 +249,7 @@ public final class Coercion {
                       && LongNames.reachesLimit(name)
                   ? new Scalar.Constant(LongNames.cut(name), text)
                   : adopt(value, SqlType.TEXT))
-          .toList();
+          .collect(Collectors.toCollection(ArrayList::new));
     }
     List<Scalar> result = new ArrayList<>(OpenLiterals.beside(values));
     // Beside `char(n)`, the cast decides whether trailing spaces count.
