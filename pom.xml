@@ -71,6 +71,7 @@
 
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.54.0</errorprone.version>
+    <!-- Spring Boot's version, which the starter's Flyway module must match. -->
     <flyway.version>12.11.0</flyway.version>
     <googleJavaFormat.version>2.0.0</googleJavaFormat.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>

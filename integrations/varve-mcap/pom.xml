@@ -46,6 +46,7 @@
       <version>1.28.0</version>
     </dependency>
     <dependency>
+      <!-- The version that JRaft uses, because varve-cli ships both. -->
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
       <version>3.25.5</version>
