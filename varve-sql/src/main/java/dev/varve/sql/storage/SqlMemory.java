@@ -146,7 +146,7 @@ public final class SqlMemory {
       try {
         if (guaranteed) {
           held.reserve(bytes);
-        } else if (!held.tryReserve(bytes) && !held.awaitReserve(bytes)) {
+        } else if (!awaitBudget(held, bytes)) {
           throw refusal(
               needed,
               "other sessions and the store's data leave too little of the "
@@ -159,6 +159,28 @@ public final class SqlMemory {
           shrink(bytes);
         }
       }
+    }
+
+    /// Reserves bytes beyond half of the budget. A refusal is final only if no other statement
+    /// runs, because its sorts release memory, and its writes may have taken what a flush has just
+    /// freed.
+    private boolean awaitBudget(MemoryReservation held, long bytes) {
+      long began = System.nanoTime();
+      while (!held.tryReserve(bytes) && !held.awaitReserve(bytes)) {
+        synchronized (SqlMemory.this) {
+          if (System.nanoTime() - began >= WAIT_NANOS
+              || holders.stream().noneMatch(other -> other != this && other.session.working)) {
+            return false;
+          }
+          waiting = true;
+          try {
+            pause();
+          } finally {
+            waiting = false;
+          }
+        }
+      }
+      return true;
     }
 
     /// Takes bytes from the total, and returns whether that is within half of the budget.
@@ -195,12 +217,8 @@ public final class SqlMemory {
     /// Returns whether another such session can be expected to release its memory soon.
     private boolean isRunningWithMoreThan(long bytes) {
       return holders.stream()
-          .anyMatch(
-              other ->
-                  other != this
-                      && other.reserved > bytes
-                      && !other.waiting
-                      && other.session.working);
+          .anyMatch(other ->
+              other != this && other.reserved > bytes && !other.waiting && other.session.working);
     }
 
     private void pause() {
