@@ -161,9 +161,8 @@ public final class SqlMemory {
       }
     }
 
-    /// Reserves bytes beyond half of the budget. A refusal is final only if no other statement
-    /// runs, because its sorts release memory, and its writes may have taken what a flush has just
-    /// freed.
+    /// Reserves bytes beyond half of the budget. Retries for a limited time while another statement
+    /// runs, because that statement may release memory or may have taken what a flush just freed.
     private boolean awaitBudget(MemoryReservation held, long bytes) {
       long began = System.nanoTime();
       while (!held.tryReserve(bytes) && !held.awaitReserve(bytes)) {
@@ -172,12 +171,7 @@ public final class SqlMemory {
               || holders.stream().noneMatch(other -> other != this && other.session.working)) {
             return false;
           }
-          waiting = true;
-          try {
-            pause();
-          } finally {
-            waiting = false;
-          }
+          pause();
         }
       }
       return true;
@@ -189,15 +183,10 @@ public final class SqlMemory {
         throw refusal(needed, "the limit is " + size(limit));
       }
       synchronized (SqlMemory.this) {
-        try {
-          while (total + bytes > budget / 2
-              && session.memoryWaitNanos < WAIT_NANOS
-              && isRunningWithMoreThan(total + bytes > limit ? 0 : reserved)) {
-            waiting = true;
-            pause();
-          }
-        } finally {
-          waiting = false;
+        while (total + bytes > budget / 2
+            && session.memoryWaitNanos < WAIT_NANOS
+            && isRunningWithMoreThan(total + bytes > limit ? 0 : reserved)) {
+          pause();
         }
         if (total + bytes > limit) {
           throw refusal(
@@ -224,10 +213,13 @@ public final class SqlMemory {
     private void pause() {
       session.check();
       long began = System.nanoTime();
+      waiting = true;
       try {
         SqlMemory.this.wait(POLL_MILLIS);
       } catch (InterruptedException e) {
         throw interrupted(e);
+      } finally {
+        waiting = false;
       }
       session.memoryWaitNanos += System.nanoTime() - began;
     }

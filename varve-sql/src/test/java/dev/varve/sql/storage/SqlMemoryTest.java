@@ -12,6 +12,7 @@ import dev.varve.sql.type.SqlException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Charges more than half of a budget whose rest is taken.
@@ -46,6 +47,16 @@ final class SqlMemoryTest {
     sort.close();
     charge.get();
     assertEquals(7 * MIB, account.used());
+  }
+
+  @Test
+  @Tag("slow")
+  void a_charge_stops_waiting_if_the_other_statement_releases_nothing() {
+    other.working = true;
+    long before = memory.total();
+    SqlException failure = assertThrows(SqlException.class, () -> account.charge(2 * MIB));
+    assertEquals("53200", failure.state().code());
+    assertEquals(before, memory.total());
   }
 
   @Test
