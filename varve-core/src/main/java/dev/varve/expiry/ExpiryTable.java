@@ -3,6 +3,7 @@ package dev.varve.expiry;
 import dev.varve.base.Clock;
 import dev.varve.kv.Durability;
 import dev.varve.kv.Entry;
+import dev.varve.kv.ExpiryClock;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.LimitException;
@@ -29,6 +30,7 @@ final class ExpiryTable {
 
   private static final byte INDEX = 1;
   private static final byte DATA = 2;
+  private static final byte[] CLOCK = {3};
   private static final byte VERSION = 1;
   private static final int HEADER_BYTES = 1 + Long.BYTES;
   private static final int STRIPES = 32;
@@ -41,6 +43,8 @@ final class ExpiryTable {
   private final Clock clock;
   private final ReentrantLock[] locks = new ReentrantLock[STRIPES];
   private final AtomicLong writes = new AtomicLong();
+
+  private @Nullable ExpiryClock expiry;
 
   /** Whether the last sweep left expired entries. */
   private volatile boolean behind;
@@ -116,7 +120,7 @@ final class ExpiryTable {
   @Nullable Stamped update(byte[] key, UnaryOperator<@Nullable Stamped> function) {
     // Writers that outrun the background sweep delete two entries for each that they add.
     if (behind && writes.incrementAndGet() % (SWEEP_ENTRIES / 2) == 0) {
-      sweep(now());
+      sweep();
     }
     ReentrantLock lock = lockOf(key);
     lock.lock();
@@ -158,14 +162,47 @@ final class ExpiryTable {
     return batch.put(keyspace, dataKey(key), pack(VERSION, updated.deadline, updated.value));
   }
 
-  /// Deletes some of the entries that had expired at `time`, and returns whether more may remain.
-  synchronized boolean sweep(long time) {
-    List<Entry> due =
-        keyspace.entries(
-            KeyRange.of(new byte[] {INDEX}, pack(INDEX, time + 1, new byte[0])), SWEEP_ENTRIES);
-    due.forEach(entry -> deleteDue(entry.key()));
-    behind = due.size() == SWEEP_ENTRIES;
+  /// Deletes some of the expired entries that no jump of the clock has put on hold, and returns
+  /// whether more may remain.
+  synchronized boolean sweep() {
+    ExpiryClock state = expiry != null ? expiry : new ExpiryClock(0, keyspace.get(CLOCK), now());
+    expiry = state;
+    state.advance(now(), clock.nanos());
+    long from = 0;
+    boolean more = false;
+    for (ExpiryClock.Hold hold : state.holds()) {
+      more |= sweep(from, Math.min(hold.after(), state.now()));
+      from = hold.through() + 1;
+    }
+    behind = sweep(from, state.now()) || more;
+    storeClock(state);
     return behind;
+  }
+
+  /// The clock is stored only while an entry has a deadline, so that an idle store writes nothing.
+  private void storeClock(ExpiryClock state) {
+    boolean needed = !keyspace.entries(KeyRange.prefix(new byte[] {INDEX}), 1).isEmpty();
+    boolean stored = keyspace.get(CLOCK) != null;
+    if (needed && (!stored || state.isUnstored())) {
+      WriteBatch batch = new WriteBatch().put(keyspace, CLOCK, state.encode());
+      store.write(batch.markFreesSpace(), Durability.NONE);
+      state.markStored();
+    } else if (stored && !needed) {
+      store.write(new WriteBatch().delete(keyspace, CLOCK), Durability.NONE);
+    }
+  }
+
+  /// Deletes some of the entries with deadlines from `first` to `last`, and returns whether more
+  /// may remain.
+  synchronized boolean sweep(long first, long last) {
+    if (first > last) {
+      return false;
+    }
+    KeyRange deadlines =
+        KeyRange.of(pack(INDEX, first, new byte[0]), pack(INDEX, last + 1, new byte[0]));
+    List<Entry> due = keyspace.entries(deadlines, SWEEP_ENTRIES);
+    due.forEach(entry -> deleteDue(entry.key()));
+    return due.size() == SWEEP_ENTRIES;
   }
 
   /** Needs no sync: if a crash undoes the delete, the entry is still expired and still indexed. */

@@ -89,7 +89,7 @@ public final class ExpiryTables {
 
   private boolean sweep(ExpiryTable table) {
     try {
-      boolean more = table.sweep(table.now());
+      boolean more = table.sweep();
       failing.remove(table);
       return more;
     } catch (StoreClosedException | StoreFailedException e) {

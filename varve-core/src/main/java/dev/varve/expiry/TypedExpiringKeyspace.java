@@ -81,7 +81,7 @@ record TypedExpiringKeyspace<K, V>(
   @Override
   public void removeExpired() {
     long now = table.now();
-    while (table.sweep(now)) {
+    while (table.sweep(0, now)) {
       // Each round releases the table, so that writers can proceed.
     }
   }
@@ -94,13 +94,12 @@ record TypedExpiringKeyspace<K, V>(
   private Stream<Map.Entry<K, V>> scan(KeyRange range) {
     ChunkedScan scan = new ChunkedScan(table.keyspace(), range, false, true);
     return StreamSupport.stream(ChunkedScan.spliterator(scan, 0), false)
-        .mapMulti(
-            (entry, sink) -> {
-              V value = valueOf(table.live(table.parse(entry.value())));
-              if (value != null) {
-                sink.accept(Map.entry(keys.decode(ExpiryTable.userKey(entry.key())), value));
-              }
-            });
+        .mapMulti((entry, sink) -> {
+          V value = valueOf(table.live(table.parse(entry.value())));
+          if (value != null) {
+            sink.accept(Map.entry(keys.decode(ExpiryTable.userKey(entry.key())), value));
+          }
+        });
   }
 
   private @Nullable Stamped update(K key, UnaryOperator<@Nullable Stamped> function) {

@@ -1,5 +1,6 @@
 package dev.varve.fs;
 
+import dev.varve.kv.Place;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +59,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   @Override
   public void createDirectories(Path directory) throws IOException {
     below.createDirectories(directory);
+  }
+
+  @Override
+  public Place place(Path directory) throws IOException {
+    return below.place(directory);
   }
 
   @Override

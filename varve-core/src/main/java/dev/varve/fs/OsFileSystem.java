@@ -1,5 +1,6 @@
 package dev.varve.fs;
 
+import dev.varve.kv.Place;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,6 +12,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -135,6 +137,18 @@ public final class OsFileSystem implements FileSystem {
     if (parent != null) {
       syncDirectory(parent);
     }
+  }
+
+  @Override
+  public Place place(Path directory) throws IOException {
+    BasicFileAttributes file = Files.readAttributes(directory, BasicFileAttributes.class);
+    // A file system without that time returns the one of the last change, or 1970.
+    boolean known =
+        !file.creationTime().equals(file.lastModifiedTime()) && file.creationTime().toMillis() > 0;
+    return new Place(
+        String.valueOf(file.fileKey()),
+        directory.toRealPath().toString(),
+        known ? file.creationTime().toString() : "");
   }
 
   @Override

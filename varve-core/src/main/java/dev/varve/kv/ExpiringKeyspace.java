@@ -51,7 +51,8 @@ public interface ExpiringKeyspace<K, V> {
   /// As [#stream()], for the keys from `from` inclusive to `to` exclusive.
   Stream<Map.Entry<K, V>> stream(K from, K to);
 
-  /// Deletes the expired entries now instead of waiting for the background thread.
+  /// Deletes the expired entries now instead of waiting for the background thread, even after a
+  /// jump of the clock.
   void removeExpired();
 
   /// Returns the statistics of the storage, which include the deadline index.

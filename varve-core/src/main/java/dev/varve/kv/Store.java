@@ -313,6 +313,11 @@ public interface Store extends AutoCloseable {
     return changes(after.sequence());
   }
 
+  /// Returns what tells the store's directory from a plain copy of it.
+  default Place place() {
+    return Place.NONE;
+  }
+
   /// Returns the origin of the commits so far.
   default History history() {
     throw new UsageException("this store does not record its history");

@@ -23,6 +23,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.NamedSnapshot;
+import dev.varve.kv.Place;
 import dev.varve.kv.PreparedTransaction;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RecoveryReport;
@@ -59,8 +60,10 @@ import dev.varve.store.transfer.StoreBackup;
 import dev.varve.store.transfer.StoreCheckpoint;
 import dev.varve.store.transfer.StoreImport;
 import dev.varve.typed.KeyspaceMap;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -88,6 +91,7 @@ public final class OpenStore implements ImportJournal.Host {
   private final LayerResources resources;
   private final MasterKey masterKey;
   private final ExpiryTables expiry;
+  private volatile @Nullable Place place;
   private final MapCodecs codecs;
   private final ExpirySweeper sweeper;
   private final long openedNanos;
@@ -480,6 +484,20 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public Resolution rollbackPrepared(String id) {
     return core.prepared().resolve(id, false);
+  }
+
+  @Override
+  public Place place() {
+    Place known = place;
+    if (known == null) {
+      try {
+        known = core.fileSystem().place(core.directory());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      place = known;
+    }
+    return known;
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ImportMode;
+import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
@@ -27,6 +28,7 @@ import dev.varve.store.StoreOpener;
 import dev.varve.store.state.StoreEnvironment;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -44,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Expiring keyspaces under a wall clock that the test moves.
 class ExpiryTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final byte[] CLOCK = {3};
 
   private final AtomicLong now = new AtomicLong(1_000_000);
   private MemoryFileSystem fs = new MemoryFileSystem();
@@ -112,7 +115,7 @@ class ExpiryTest {
       assertEquals(ExpiringKeyspace.FOREVER, cache.timeToLive(""));
       assertNull(cache.putIfAbsent("a", "3", SECOND));
       assertEquals("3", cache.remove("a"));
-      assertEquals(1, stored(store).count());
+      assertEquals(1, countStored(store));
     }
   }
 
@@ -129,7 +132,7 @@ class ExpiryTest {
       fs = fs.crash(new CrashImage(1, CrashImage.Mode.SYNCED_ONLY));
     }
     try (Store store = open(Durability.GROUP)) {
-      assertEquals(0, stored(store).count());
+      assertEquals(0, countStored(store));
     }
   }
 
@@ -176,6 +179,31 @@ class ExpiryTest {
   }
 
   @Test
+  @Tag("slow")
+  void entries_return_when_a_clock_that_jumped_ahead_is_corrected() throws InterruptedException {
+    long right = now.get();
+    try (Store store = open(Durability.GROUP)) {
+      cache(store).put("a", "1", Duration.ofDays(1));
+      await(() -> stored(store).get(CLOCK) != null);
+    }
+    now.addAndGet(Duration.ofDays(3650).toMillis());
+    try (Store store = open(Durability.GROUP)) {
+      assertNull(cache(store).get("a"));
+      cache(store).put("b", "2", SECOND);
+      await(() -> ByteBuffer.wrap(stored(store).get(CLOCK)).getLong(1) == now.get());
+      now.addAndGet(1000);
+      await(() -> countStored(store) == 2);
+      now.set(right);
+      assertEquals("1", cache(store).get("a"));
+    }
+  }
+
+  /// Leaves out the clock, which the background thread writes.
+  private static long countStored(Store store) {
+    return stored(store).entries(KeyRange.lessThan(CLOCK), Integer.MAX_VALUE).size();
+  }
+
+  @Test
   void sweep_never_deletes_a_renewed_entry_and_renewals_do_not_grow_the_index() {
     try (Store store = open(Durability.NONE)) {
       var cache = cache(store);
@@ -186,7 +214,7 @@ class ExpiryTest {
         sweep.join();
         assertTrue(cache.expireAfter("k0", Duration.ofDays(1)));
         assertEquals(300, cache.stream().count());
-        assertEquals(600, stored(store).count());
+        assertEquals(600, countStored(store));
       }
     }
   }
@@ -213,10 +241,12 @@ class ExpiryTest {
   }
 
   @Test
-  void stored_bytes_are_those_of_the_format_page() {
+  @Tag("slow")
+  void stored_bytes_are_those_of_the_format_page() throws InterruptedException {
     try (Store store = open(Durability.NONE)) {
       assertThrows(IllegalArgumentException.class, () -> cache(store).put("a", "b", Duration.ZERO));
       cache(store).put("a", "b", SECOND);
+      await(() -> stored(store).get(CLOCK) != null);
       FormatPage.read("expiry").requireEntries("entries", stored(store));
     }
   }

@@ -1,0 +1,174 @@
+package dev.varve.kv;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Decides which expired data must not be deleted yet, because the wall clock has jumped. Expiring
+/// keyspaces use it, and so can a layer that deletes by time.
+///
+/// A jump puts the deadlines that were ahead of the clock on *hold*, and they then come due as time
+/// really passes. While the process runs, the monotonic clock measures that time. Across a restart,
+/// a wrong clock cannot be told from a device that was switched off, so a gap counts only up to a
+/// *tolerance*. All times are in milliseconds.
+///
+/// @threads safe
+public final class ExpiryClock {
+  private static final byte VERSION = 2;
+  private static final long HOUR = TimeUnit.HOURS.toMillis(1);
+  private static final long DAY = TimeUnit.DAYS.toMillis(1);
+
+  /// While the process runs, a smaller difference between the two clocks is no jump.
+  private static final long DRIFT = 2000;
+
+  private static final int HOLDS_MAX = 16;
+  private static final long UNKNOWN = Long.MIN_VALUE;
+
+  /// Deadlines that are not due, whatever the wall clock says.
+  ///
+  /// @param after the time that the clock would show without the jump
+  /// @param through the last deadline on hold
+  /// @param remaining how much time must pass until the hold ends
+  public record Hold(long after, long through, long remaining) {}
+
+  private final List<Hold> holds = new ArrayList<>();
+  private long lifetime;
+  private long seen;
+  private long saved = UNKNOWN;
+  private long monotonic = UNKNOWN;
+
+  /// Continues from a stored state, or else trusts the time `now`.
+  ///
+  /// @param lifetime the time to live of all the data, or 0 if it varies
+  /// @throws UsageException if the state has an unknown format
+  public ExpiryClock(long lifetime, byte @Nullable [] stored, long now) {
+    this.lifetime = lifetime;
+    seen = now;
+    if (stored == null) {
+      return;
+    }
+    // Version 1 has the same start, so its jump is found again.
+    boolean first = stored.length == 17 && stored[0] == 1;
+    if (!first && (stored.length % 24 != 9 || stored[0] != VERSION)) {
+      throw new UsageException("an expiry clock has an unknown format; it may need a newer Varve");
+    }
+    ByteBuffer in = ByteBuffer.wrap(stored, 1, stored.length - 1);
+    seen = in.getLong();
+    saved = seen;
+    while (!first && in.hasRemaining()) {
+      holds.add(new Hold(in.getLong(), in.getLong(), in.getLong()));
+    }
+  }
+
+  private long tolerance() {
+    return Math.max(HOUR, lifetime / 4);
+  }
+
+  /// Takes a reading of the wall clock, and one of the monotonic clock in nanoseconds.
+  public synchronized void advance(long now, long nanos) {
+    long millis = TimeUnit.NANOSECONDS.toMillis(nanos);
+    boolean running = monotonic != UNKNOWN;
+    long step = now - seen;
+    long elapsed = running ? Math.max(0, millis - monotonic) : Math.clamp(step, 0, tolerance());
+    holds.replaceAll(
+        hold -> new Hold(hold.after + elapsed, hold.through, hold.remaining - elapsed));
+    if (holds.removeIf(hold -> hold.remaining <= 0 || hold.after >= hold.through)) {
+      saved = UNKNOWN;
+    }
+    if (Math.abs(step - elapsed) > (running ? DRIFT : 0)) {
+      jump(running ? seen + elapsed : seen, now);
+      saved = UNKNOWN;
+    }
+    seen = now;
+    monotonic = millis;
+  }
+
+  private void jump(long from, long to) {
+    if (lifetime == 0) {
+      skip(from, to);
+      return;
+    }
+    // A device that starts in 1970 and then learns the time has only been switched off.
+    holds.removeIf(hold -> hold.after > from && hold.after <= to && to - hold.after <= tolerance());
+    // The stored reading can be older than the last data.
+    add(new Hold(from, from + lifetime + tolerance() / 4, lifetime + tolerance() / 4));
+  }
+
+  /// Without a lifetime, only the skipped deadlines are on hold. Further jumps do not prolong that,
+  /// or a device that always starts in 1970 would never delete anything.
+  private void skip(long from, long to) {
+    if (to > from) {
+      Hold old = holds.isEmpty() ? new Hold(from, to, DAY) : holds.removeFirst();
+      holds.add(new Hold(Math.min(from, old.after), Math.max(to, old.through), old.remaining));
+    }
+  }
+
+  private void add(Hold hold) {
+    holds.add(hold);
+    holds.sort(Comparator.comparingLong(Hold::after));
+    if (holds.size() > HOLDS_MAX) {
+      int closest = 0;
+      for (int i = 1; i + 1 < holds.size(); i++) {
+        closest = distanceToNext(i) < distanceToNext(closest) ? i : closest;
+      }
+      Hold a = holds.get(closest);
+      Hold b = holds.remove(closest + 1);
+      holds.set(
+          closest,
+          new Hold(a.after, Math.max(a.through, b.through), Math.max(a.remaining, b.remaining)));
+    }
+    saved = UNKNOWN;
+  }
+
+  private long distanceToNext(int index) {
+    return holds.get(index + 1).after - holds.get(index).after;
+  }
+
+  /// Keeps the data from a deadline on that has expired by now, for one lifetime up to a day.
+  public synchronized void reprieve(long deadline) {
+    long grace = lifetime == 0 ? DAY : Math.min(lifetime, DAY);
+    add(new Hold(deadline - 1 - grace, seen, grace));
+  }
+
+  /// Changes the lifetime. A longer one keeps the holds, and any other accepts the wall clock.
+  public synchronized void setLifetime(long value) {
+    long added = value - lifetime;
+    if (added <= 0) {
+      holds.clear();
+    }
+    holds.replaceAll(
+        hold -> new Hold(hold.after + added, hold.through + added, hold.remaining + added));
+    lifetime = value;
+    saved = UNKNOWN;
+  }
+
+  /// Returns the last reading of the wall clock.
+  public synchronized long now() {
+    return seen;
+  }
+
+  /// Returns the holds in order of their starts. They may overlap.
+  public synchronized List<Hold> holds() {
+    return List.copyOf(holds);
+  }
+
+  /// Returns whether the state has changed enough since [#markStored] to be stored again.
+  public synchronized boolean isUnstored() {
+    return saved == UNKNOWN || Math.abs(seen - saved) >= tolerance() / 4;
+  }
+
+  /// Notes that the state has been stored.
+  public synchronized void markStored() {
+    saved = seen;
+  }
+
+  /// Returns the state in its stored form.
+  public synchronized byte[] encode() {
+    ByteBuffer out = ByteBuffer.allocate(9 + 24 * holds.size()).put(VERSION).putLong(seen);
+    holds.forEach(hold -> out.putLong(hold.after).putLong(hold.through).putLong(hold.remaining));
+    return out.array();
+  }
+}
