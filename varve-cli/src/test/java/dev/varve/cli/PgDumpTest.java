@@ -168,11 +168,10 @@ final class PgDumpTest {
     Pattern.compile("(?m)^(\\d+);.*(?:\\n;\\s+depends on: (.*))?")
         .matcher(source.run("pg_restore", "-lv", archive))
         .results()
-        .forEach(
-            entry ->
-                needs.put(
-                    entry.group(1),
-                    entry.group(2) == null ? List.of() : List.of(entry.group(2).split(" ", -1))));
+        .forEach(entry ->
+            needs.put(
+                entry.group(1),
+                entry.group(2) == null ? List.of() : List.of(entry.group(2).split(" ", -1))));
     assertTrue(needs.size() > 20, needs::toString);
     List<String> order = new ArrayList<>();
     List.copyOf(needs.keySet()).reversed().forEach(id -> addAfterNeeds(id, needs, order));
@@ -249,6 +248,28 @@ REFRESH MATERIALIZED VIEW "By day";
           assertEquals("300\n", copy.psql("SELECT sum(sum) FROM \"By day\""));
         }
       }
+    }
+  }
+
+  @Test
+  void pins_keep_their_expired_rows() throws Exception {
+    String state =
+        "SELECT count(*) FROM imu; SELECT table_name, first_time, last_time FROM pinned_ranges()"
+            + " ORDER BY 1";
+    try (Server original = new Server();
+        Server copy = new Server()) {
+      original.psql(
+"""
+CREATE TABLE imu (ts timestamptz, az real) TIMESERIES(ts) TTL 7d;
+CREATE MATERIALIZED VIEW daily WITH (continuous, ttl = '9 days') AS
+SELECT time_bucket('1 day', ts), count(*) FROM imu GROUP BY 1;
+SELECT pin_range(now() - interval '32 days', now() - interval '29 days');
+INSERT INTO imu SELECT now() - interval '30 days', g FROM generate_series(1, 500) g;
+""");
+      copy.psql(original.run("pg_dump"));
+      copy.psql("ALTER TABLE imu SET (ttl = '7 days')");
+      assertSameLines(original.psql(state), copy.psql(state));
+      assertEquals("500\n", copy.psql("SELECT sum(count) FROM daily"));
     }
   }
 

@@ -17,6 +17,8 @@ import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -392,10 +395,42 @@ final class SubscriptionTest {
     run(source, "INSERT INTO t VALUES (1)");
     database = Database.owning(Varve.builder(copy).fileSystem(disk).open());
     target = database.session();
-    await("[[true]]", "SELECT last_error LIKE '%restored copy%' FROM pg_stat_subscription");
+    await(
+        "[[true]]", "SELECT last_error LIKE '%restored or plain copy%' FROM pg_stat_subscription");
     assertEquals("[]", run(target, "TABLE t"));
     run(target, "ALTER SUBSCRIPTION s ENABLE");
     awaitSame("TABLE t");
+  }
+
+  @Test
+  @Tag("slow")
+  void a_plain_copy_leaves_the_slot_alone_and_a_moved_store_goes_on(@TempDir Path root)
+      throws IOException {
+    reopen(root.resolve("original"));
+    both("CREATE TABLE t (id int)");
+    subscribe();
+    database.close();
+    Path moved = Files.move(root.resolve("original"), root.resolve("moved"));
+    // The copy even has its original's path, as on another machine.
+    Path copy = Files.createDirectory(root.resolve("original"));
+    try (var files = Files.newDirectoryStream(moved)) {
+      for (Path file : files) {
+        Files.copy(file, copy.resolve(file.getFileName()));
+      }
+    }
+    run(source, "INSERT INTO t VALUES (1)");
+    reopen(copy);
+    await("[[true]]", "SELECT last_error LIKE '%plain copy%' FROM pg_stat_subscription");
+    assertEquals("[]", run(target, "TABLE t"));
+    reopen(moved);
+    awaitSame("TABLE t");
+    database.close();
+  }
+
+  private void reopen(Path directory) {
+    database.close();
+    database = Database.open(directory);
+    target = database.session();
   }
 
   @Test

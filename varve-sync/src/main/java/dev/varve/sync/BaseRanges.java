@@ -87,6 +87,7 @@ record BaseRanges(BaseTable base, List<Range> ranges) {
     }
     List<SqlType> own = IntStream.of(fields).mapToObj(i -> table.columns().get(i).type()).toList();
     RowDigest digest = new RowDigest(shape, own, base.types(context.schema()));
+    RetiredRows retired = new RetiredRows(context, shape);
     PlacedRows placed = BaseRows.rowsOf(context, table, shape);
     for (Bounds bounds : bounds(table)) {
       try (PlacedRows.Scan rows = placed.scan(bounds.first, bounds.last, false, columns)) {
@@ -99,7 +100,7 @@ record BaseRanges(BaseTable base, List<Range> ranges) {
             long syncId = shape.hasSyncId() && row[width + 1] instanceof Long id ? id : 0;
             Outbox.Change found = new Outbox.Change(Outbox.Action.STORE, syncId, null, row);
             RowDigest.Print print = digest.print(found);
-            if (isIn(bounds, print.place())) {
+            if (isIn(bounds, print.place()) && !retired.contains(print.id())) {
               action.accept(print, found);
             }
           }

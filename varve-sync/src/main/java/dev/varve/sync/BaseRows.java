@@ -152,12 +152,11 @@ final class BaseRows {
         wanted.put(change.syncId(), place(change));
       }
     }
-    known.forEach(
-        (place, key) -> {
-          if (key != null) {
-            wanted.remove(place.syncId());
-          }
-        });
+    known.forEach((place, key) -> {
+      if (key != null) {
+        wanted.remove(place.syncId());
+      }
+    });
     TreeMap<Long, Long> ranges = new TreeMap<>();
     for (long id : wanted.keySet()) {
       SeriesPlaces.Times times = requireNonNull(places.find(id));
@@ -277,7 +276,8 @@ final class BaseRows {
   private void fill(@Nullable Object[] row, Outbox.Change change) {
     for (int i = 0; i < positions.length; i++) {
       if (positions[i] >= 0) {
-        row[positions[i]] = change.row()[i];
+        row[positions[i]] =
+            NumberColumns.exact(change.row()[i], table.columns().get(positions[i]).type());
       } else if (change.row()[i] != null) {
         throw new SqlException(
             SqlState.TOO_MANY_COLUMNS,

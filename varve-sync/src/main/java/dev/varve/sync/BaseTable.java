@@ -216,7 +216,9 @@ record BaseTable(Statements statements, Shape shape) {
           "the base's table " + shape.name() + " has no column " + Names.quote(name));
     }
     Column column = table.columns().get(position);
-    if (column.generatedSql() != null || !Widening.holds(column.type().base(), sent)) {
+    if (column.generatedSql() != null
+        || !(Widening.holds(column.type().base(), sent)
+            || NumberColumns.takes(table, column, sent))) {
       throw mismatch(
           "cannot store %s in its column %s, which is %s"
               .formatted(

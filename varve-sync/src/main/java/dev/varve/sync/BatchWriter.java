@@ -1,9 +1,14 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sql.storage.outbox.RowIdentity;
+import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.SqlException;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +21,9 @@ final class BatchWriter {
   /// the definitions, rights, resources and the server.
   private static final Set<String> NOT_OF_ROWS =
       Set.of("08", "0A", "25", "28", "3D", "3F", "40", "42", "53", "55", "57", "58", "72", "XX");
+
+  /// With this many rows set aside, further ones that are too old for the TTL are only counted.
+  private static final int EXPIRED_MAX = 10_000;
 
   private final Statements statements;
   private final BaseTable base;
@@ -48,15 +56,49 @@ final class BatchWriter {
   /// @param retried whether they had been set aside
   void applyOrSetAside(List<Outbox.Change> changes, boolean retried) {
     var _ =
-        statements.run(
-            context -> {
-              // A deferred check would fail the commit, where no row can be singled out.
-              context.setConstraints(List.of(), false);
-              return true;
-            });
+        statements.run(context -> {
+          // A deferred check would fail the commit, where no row can be singled out.
+          context.setConstraints(List.of(), false);
+          return true;
+        });
     // As within one statement, deletions make room for the other rows.
     bisect(
-        changes.stream().sorted(Comparator.comparing(each -> !each.deleted())).toList(), retried);
+        (retried ? changes : withoutExpired(changes))
+            .stream().sorted(Comparator.comparing(each -> !each.deleted())).toList(),
+        retried);
+  }
+
+  /// A device that was offline for longer than the base's TTL can have any number of such rows.
+  private List<Outbox.Change> withoutExpired(List<Outbox.Change> changes) {
+    Table table = base.require(statements.schema());
+    if (shape.identity() != RowIdentity.SERIES
+        || requireNonNull(table.series()).ttlSeconds() == 0) {
+      return changes;
+    }
+    return statements.runAs(
+        null,
+        context -> {
+          long[] allowed = {EXPIRED_MAX - new Rejections(context, shape).report().count()};
+          RowRules rules = TableWriter.of(context, table).rows.rules;
+          List<Outbox.Change> kept =
+              changes.stream()
+                  .filter(each ->
+                      each.deleted() || !isExpired(context, rules, each) || allowed[0]-- > 0)
+                  .toList();
+          DevicePosition position = new DevicePosition(context, shape);
+          position.add("lost", changes.size() - kept.size());
+          position.save();
+          return kept;
+        });
+  }
+
+  private boolean isExpired(StatementContext context, RowRules rules, Outbox.Change change) {
+    try {
+      rules.requireUnexpired(context, shape.time(change));
+      return false;
+    } catch (SqlException _) {
+      return true;
+    }
   }
 
   /// Returns whether single rows can be the cause of an error.
@@ -102,7 +144,9 @@ final class BatchWriter {
       StatementContext context, List<Outbox.Change> changes, BaseRows rows, SeriesPlaces places) {
     places.moves.save(context, changes);
     places.save(context, rows.removed, rows.stored);
-    new Rejections(context, shape).resolve(changes);
+    Rejections rejections = new Rejections(context, shape);
+    rejections.resolve(changes);
+    new RetiredRows(context, shape).remove(changes.stream().mapToLong(rejections.digest::id));
     DevicePosition position = new DevicePosition(context, shape);
     position.add("received", rows.added);
     position.set("newest", rows.newest);

@@ -94,20 +94,25 @@ final class ColumnMerge {
         byPath.computeIfAbsent(field.path(), _ -> new ArrayList<>()).add(column);
       }
     }
+    // A device's columns only grow in number, so matching its numbers in order keeps their places.
+    fields.forEach((i, field) ->
+        byPath.getOrDefault(field.path(), List.of()).stream()
+            .filter(column -> names[i] == null && isSameNumber(column, i))
+            .findFirst()
+            .ifPresent(column -> assign(i, column.name())));
     for (boolean exact : new boolean[] {true, false}) {
-      fields.forEach(
-          (i, field) -> {
-            for (Column column : byPath.getOrDefault(field.path(), List.of())) {
-              RecordedField own = requireNonNull(RecordedField.of(table, column));
-              boolean sameKind =
-                  exact
-                      ? kind(own, column.type()).equals(kind(field, types.get(i)))
-                      : own.kind().isEmpty() && column.type().isString() == types.get(i).isString();
-              if (names[i] == null && sameKind && takes(column, i, known)) {
-                assign(i, column.name());
-              }
-            }
-          });
+      fields.forEach((i, field) -> {
+        for (Column column : byPath.getOrDefault(field.path(), List.of())) {
+          RecordedField own = requireNonNull(RecordedField.of(table, column));
+          boolean sameKind =
+              exact
+                  ? kind(own, column.type()).equals(kind(field, types.get(i)))
+                  : own.kind().isEmpty() && column.type().isString() == types.get(i).isString();
+          if (names[i] == null && sameKind && takes(column, i, known)) {
+            assign(i, column.name());
+          }
+        }
+      });
     }
     int width = table.columns().size();
     for (int i = 0; i < names.length; i++) {
@@ -132,6 +137,13 @@ final class ColumnMerge {
     taken.add(name);
   }
 
+  private boolean isSameNumber(Column column, int position) {
+    return fields.containsKey(position)
+        && types.get(position).isNumeric()
+        && NumberColumns.isNumber(column)
+        && !taken.contains(column.name());
+  }
+
   private boolean takes(Column column, int position, boolean known) {
     SqlType sent = types.get(position);
     return !taken.contains(column.name())
@@ -151,7 +163,7 @@ final class ColumnMerge {
       if (column == null
           ? !taken.contains(name)
           : (!fields.containsKey(position) || RecordedField.of(table, column) == null)
-              && takes(column, position, known)) {
+              && (takes(column, position, known) || isSameNumber(column, position))) {
         return name;
       }
       name =
@@ -161,6 +173,21 @@ final class ColumnMerge {
                   ? FieldTypes.kind(types.get(position))
                   : choice++);
     }
+  }
+
+  /// Makes the base's existing columns of numbers hold those of the device.
+  void widen(BaseTable base) {
+    fields.forEach((i, field) -> {
+      Table table = base.require(statements.schema());
+      int position = table.columnIndex(base.shape().fields().get(i).name());
+      Column column = position < 0 ? null : table.columns().get(position);
+      if (column != null && types.get(i).isNumeric() && NumberColumns.isNumber(column)) {
+        new NumberColumns(base).widen(column, types.get(i));
+        if (RecordedField.of(table, column) == null && table.series() != null) {
+          statements.execute("ALTER TABLE " + base.sqlName() + " " + field.action(column.name()));
+        }
+      }
+    });
   }
 
   /// Stores the fields and channels that the base's table lacks, once it has all columns.
@@ -177,29 +204,28 @@ final class ColumnMerge {
   private List<String> actions(BaseTable base) {
     Table table = base.require(statements.schema());
     List<String> actions = new ArrayList<>();
-    fields.forEach(
-        (i, field) -> {
-          String name = base.shape().fields().get(i).name();
-          if (name.startsWith(Shape.UNPLACED)) {
-            return;
-          }
-          RecordedField own = RecordedField.of(table, table.columns().get(table.columnIndex(name)));
-          if (own != null && !own.path().equals(field.path())) {
-            throw new SqlException(
-                SqlState.SERIALIZATION_FAILURE,
-                "another device has just taken the column " + Names.quote(name));
-          }
-          Map<String, String> channels = new TreeMap<>(field.channels());
-          if (own == null) {
-            actions.add(field.action(name));
-            return;
-          }
-          channels.keySet().removeAll(own.channels().keySet());
-          // Rows arrive even if their channels do not fit. An export reports them.
-          if (!channels.isEmpty() && own.canAdd(String.join("", channels.values()))) {
-            actions.add(new RecordedField(own.path(), "", channels).action(name));
-          }
-        });
+    fields.forEach((i, field) -> {
+      String name = base.shape().fields().get(i).name();
+      if (name.startsWith(Shape.UNPLACED)) {
+        return;
+      }
+      RecordedField own = RecordedField.of(table, table.columns().get(table.columnIndex(name)));
+      if (own != null && !own.path().equals(field.path())) {
+        throw new SqlException(
+            SqlState.SERIALIZATION_FAILURE,
+            "another device has just taken the column " + Names.quote(name));
+      }
+      Map<String, String> channels = new TreeMap<>(field.channels());
+      if (own == null) {
+        actions.add(field.action(name));
+        return;
+      }
+      channels.keySet().removeAll(own.channels().keySet());
+      // Rows arrive even if their channels do not fit. An export reports them.
+      if (!channels.isEmpty() && own.canAdd(String.join("", channels.values()))) {
+        actions.add(new RecordedField(own.path(), "", channels).action(name));
+      }
+    });
     return actions;
   }
 }

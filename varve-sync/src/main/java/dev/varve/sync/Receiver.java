@@ -20,6 +20,10 @@ final class Receiver {
   /// One message tries this many rejected rows again.
   private static final int RETRIED_MAX = 256;
 
+  /// The end of the history of a table that is no time series, while the rows that the device asks
+  /// to remove are to be [retired][RetiredRows] instead.
+  private static final long RETIRING = 1;
+
   private final Statements statements;
   private final Bytes.In in;
 
@@ -94,6 +98,9 @@ final class Receiver {
         statements.as(
             base.owner(),
             () -> {
+              if (merge != null && table != null) {
+                merge.widen(base);
+              }
               Table followed = base.follow(lookups, owns, known);
               if (merge != null) {
                 merge.record(base);
@@ -131,7 +138,13 @@ final class Receiver {
     DevicePosition source = DevicePosition.source(context, shape);
     SyncGeneration generation = claim.generation();
     boolean follows = generation.follows(source.get("generation"));
-    if (follows && generation.replaces() && position.exists()) {
+    boolean series = shape.identity() == RowIdentity.SERIES;
+    boolean retires = !series && generation.retires(source.get("generation"));
+    if (follows && (retires || generation.replaces()) && position.exists()) {
+      if (!series) {
+        source.set("history", retires ? RETIRING : Long.MIN_VALUE);
+        source.save();
+      }
       return false;
     }
     boolean same = generation.number() == source.get("generation");
@@ -148,7 +161,7 @@ final class Receiver {
     }
     long earlier = position.get("batches") == 0 ? Long.MIN_VALUE : position.get("newest");
     long history = source.exists() ? source.get("history") : Long.MIN_VALUE;
-    source.set("history", Math.max(history, Math.min(kept, earlier)));
+    source.set("history", series ? Math.max(history, Math.min(kept, earlier)) : Long.MIN_VALUE);
     source.set("origin", claim.origin());
     source.set("generation", generation.number());
     source.save();
@@ -177,6 +190,7 @@ final class Receiver {
     List<Outbox.Change> changes = statements.as(null, () -> readChanges(header.rows()));
     in.requireEnd();
     long newest = statements.runAs(null, context -> claim(context, header));
+    new NumberColumns(base).admit(changes);
     BatchWriter writer = new BatchWriter(base, header.origin(), newest);
     if (version == 1) {
       // Such a device could not be told of rows that were set aside.
@@ -218,6 +232,10 @@ final class Receiver {
     List<Long> ids = in.list(Messages.ROWS_MAX, in::number);
     in.requireEnd();
     long newest = lock(session);
+    if (shape.identity() != RowIdentity.SERIES
+        && statements.runAs(null, context -> retire(context, ids))) {
+      return report().toByteArray();
+    }
     List<Outbox.Change> deletions = statements.runAs(base.owner(), c -> ranges.deletions(c, ids));
     if (shape.identity() == RowIdentity.SERIES) {
       // A row that did not come from the device can be later than all of its own.
@@ -225,6 +243,15 @@ final class Receiver {
     }
     new BatchWriter(base, 0, newest).applyOrSetAside(deletions, false);
     return report().toByteArray();
+  }
+
+  /// Returns false if the rows have to be deleted.
+  private boolean retire(StatementContext context, List<Long> ids) {
+    boolean retiring = DevicePosition.source(context, shape).get("history") == RETIRING;
+    if (retiring) {
+      new RetiredRows(context, shape).add(ids);
+    }
+    return retiring;
   }
 
   /// Locks the position, and returns the device's latest time.

@@ -129,6 +129,12 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
           """,
           "GRANT SELECT ON varve_sync.pins TO pg_monitor");
 
+  private static final String RETIRED =
+"""
+CREATE TABLE varve_sync.retired_v1 (device text, table_name text, id bigint,
+  PRIMARY KEY (device, table_name, id))\
+""";
+
   /// A grant with a pattern creates no table in a database that has this many.
   private static final int TABLES_MAX = 10_000;
 
@@ -162,6 +168,10 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
     if (Statements.find(statements.schema(), SCHEMA, TableNotes.TABLE) == null) {
       var _ = statements.run(context -> table(context, "grants"));
       NOTES.forEach(objects::define);
+    }
+    if (Statements.find(statements.schema(), SCHEMA, RetiredRows.TABLE) == null) {
+      var _ = statements.run(context -> table(context, "grants"));
+      objects.define(RETIRED);
     }
   }
 
@@ -216,26 +226,25 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
 
   /// Reads a user's rows of `grants` or `publications` under a prefix of the key.
   private Set<String> tableNames(String name, String user, Object... prefix) {
-    return statements.run(
-        context -> {
-          Table table = table(context, name);
-          Set<String> names = new HashSet<>();
-          try (RowCursor rows =
-              context.scan(
-                  table,
-                  requireNonNull(table.primaryKey()),
-                  new IndexRange(prefix, null, false, null, false),
-                  false,
-                  new int[] {0, 2})) {
-            while (rows.next()) {
-              @Nullable Object[] row = rows.row();
-              if (user.equals(row[0])) {
-                names.add(String.valueOf(row[1]));
-              }
-            }
+    return statements.run(context -> {
+      Table table = table(context, name);
+      Set<String> names = new HashSet<>();
+      try (RowCursor rows =
+          context.scan(
+              table,
+              requireNonNull(table.primaryKey()),
+              new IndexRange(prefix, null, false, null, false),
+              false,
+              new int[] {0, 2})) {
+        while (rows.next()) {
+          @Nullable Object[] row = rows.row();
+          if (user.equals(row[0])) {
+            names.add(String.valueOf(row[1]));
           }
-          return names;
-        });
+        }
+      }
+      return names;
+    });
   }
 
   /// Returns a test for the tables that the caller may send or receive as a device. Throws if there
@@ -264,9 +273,8 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
       }
       Name name = Name.parse(table);
       return patterns.stream()
-          .anyMatch(
-              each ->
-                  each.matches(Objects.requireNonNullElse(name.schema(), "public"), name.text()));
+          .anyMatch(each ->
+              each.matches(Objects.requireNonNullElse(name.schema(), "public"), name.text()));
     };
   }
 

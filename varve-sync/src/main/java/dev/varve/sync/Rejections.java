@@ -42,7 +42,7 @@ final class Rejections {
   private final Shape shape;
   private final Table table;
   private final List<SqlType> types;
-  private final RowDigest digest;
+  final RowDigest digest;
 
   Rejections(StatementContext context, Shape shape) {
     this.context = context;

@@ -1,5 +1,7 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.type.Casts;
@@ -60,7 +62,10 @@ final class RowDigest {
     String text =
         type.base().equals(target) || !Shape.sent(type).equals(type.base())
             ? Values.output(value, type, TypeContext.DEFAULT)
-            : Values.output(Casts.convert(value, target), target, TypeContext.DEFAULT);
+            : Values.output(
+                Casts.convert(requireNonNull(NumberColumns.exact(value, target)), target),
+                target,
+                TypeContext.DEFAULT);
     byte[] bytes = ValueCodec.utf8(text);
     addNumber(bytes.length);
     digest.update(bytes);

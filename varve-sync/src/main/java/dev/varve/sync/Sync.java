@@ -155,8 +155,29 @@ public final class Sync implements AutoCloseable {
                       .formatted(table.table(), table.rejected(), table.rejection()));
             }
           }
+          requireWhole();
           return tables;
         });
+  }
+
+  /// Throws if rows have been lost since the last call, or the base needs a repair.
+  private void requireWhole() {
+    List<String> lines = new ArrayList<>();
+    for (Flow flow : sender.tables) {
+      if (flow instanceof TableSender table) {
+        long lost = table.takeLosses();
+        if (lost > 0) {
+          lines.add(
+              "cannot sync all of %s: %d rows were deleted before they were sent, by max_size, drop_chunks or a full disk; the base has the others"
+                  .formatted(table.name, lost));
+        } else if (table.needsRepair()) {
+          lines.add("cannot sync all of " + table.name + ": " + TableSender.NEEDS_REPAIR);
+        }
+      }
+    }
+    if (!lines.isEmpty()) {
+      throw new SyncException(String.join("; ", lines));
+    }
   }
 
   /// Sends what is waiting, as [#once] does, and compares each table with the base's by checksums.

@@ -22,6 +22,10 @@ final class TableSender extends Flow {
 
   private static final int TOO_LARGE_ATTEMPTS = 5;
 
+  static final String NEEDS_REPAIR =
+      "the base was restored from before deletes that the device no longer remembers; run sync with"
+          + " --check, and then --repair";
+
   private final String device;
   private Outbox outbox;
   private final BatchSize size;
@@ -39,6 +43,7 @@ final class TableSender extends Flow {
   private long reported;
   private long reportedPending = -1;
   private long sent;
+
   private long bytes;
 
   /// The id of the rejected row that is tried next, and when the last ones were.
@@ -119,6 +124,8 @@ final class TableSender extends Flow {
         flush();
         outbox = outbox.successor();
         current = null;
+      } else if (outbox.isOutdated()) {
+        current = null;
       }
     }
     return current == null || current.source().table() != locked(outbox::table)
@@ -134,7 +141,12 @@ final class TableSender extends Flow {
       var _ = compare(link, fresh, Comparison.Mode.SWEEP);
       fresh =
           Greeting.exchange(
-              link, parts, device, source, locked(outbox::writer), source.generation().settled());
+              link,
+              parts,
+              device,
+              source,
+              locked(outbox::writer),
+              source.generation().settled(fresh.shape().identity()));
     }
     synchronized (this) {
       outbox.connected(fresh.welcome().position(), fresh.welcome().session());
@@ -150,7 +162,13 @@ final class TableSender extends Flow {
   TableCheck compare(Link link, Comparison.Mode mode) throws SQLException {
     // The base's column types and its history may have changed since the last greeting.
     greeting = null;
-    return compare(link, takeGreeting(link), mode);
+    TableCheck found = compare(link, takeGreeting(link), mode);
+    if (mode == Comparison.Mode.REPAIR) {
+      synchronized (this) {
+        outbox.repaired();
+      }
+    }
+    return found;
   }
 
   private TableCheck compare(Link link, Greeting current, Comparison.Mode mode)
@@ -239,6 +257,7 @@ final class TableSender extends Flow {
     size.took(reported - start, batch.more() && !batch.changes().isEmpty());
     synchronized (this) {
       sent += batch.changes().size();
+
       bytes += whole != null ? whole.length : parts.sentBytes;
       outbox.delivered();
       outbox.rejected(Messages.readRejected(Messages.openReply(reply)));
@@ -269,7 +288,17 @@ final class TableSender extends Flow {
   @Override
   synchronized String rejection() {
     RejectedRows rows = outbox.rejected();
-    return rows.count() == 0 ? "" : "rejected rows: " + rows.reason();
+    return rows.count() > 0
+        ? "rejected rows: " + rows.reason()
+        : outbox.needsRepair() ? NEEDS_REPAIR : "";
+  }
+
+  synchronized boolean needsRepair() {
+    return outbox.needsRepair();
+  }
+
+  synchronized long takeLosses() {
+    return outbox.takeLosses();
   }
 
   @Override
@@ -302,7 +331,7 @@ final class TableSender extends Flow {
   @Override
   synchronized TableStatus status(@Nullable Failure ofLink) {
     Failure known = ofLink != null ? ofLink : failure;
-    String problem = known == null ? null : known.message();
+    String problem = known != null ? known.message() : needsRepair() ? NEEDS_REPAIR : null;
     try {
       Outbox.Progress progress = outbox.progress();
       RejectedRows rejected = outbox.rejected();

@@ -9,6 +9,8 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.storage.RetentionClock;
+import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.nio.file.Path;
@@ -21,6 +23,7 @@ import java.util.stream.Collectors;
 final class Node implements AutoCloseable {
   private MemoryFileSystem files = new MemoryFileSystem();
   private final StoreOptions options;
+  private RetentionClock clock = System::currentTimeMillis;
   Store store;
   Database database;
   Session session;
@@ -34,6 +37,14 @@ final class Node implements AutoCloseable {
     open();
   }
 
+  Node(RetentionClock clock, StoreOptions options) {
+    this.clock = clock;
+    this.options = options;
+    open();
+  }
+
+  private record Timed(Store store, RetentionClock clock) implements Storage {}
+
   /// Creates a base on a database that cannot be restarted.
   Node(Database running) {
     options = StoreOptions.defaults();
@@ -44,7 +55,7 @@ final class Node implements AutoCloseable {
 
   private void open() {
     store = Varve.builder(Path.of("/store")).options(options).fileSystem(files).open();
-    database = Database.on(store);
+    database = Database.through(new Timed(store, clock));
     session = database.session();
   }
 
@@ -84,11 +95,10 @@ final class Node implements AutoCloseable {
   List<String> rows(String sql, Object... parameters) {
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.toList().stream()
-          .map(
-              row ->
-                  row.stream()
-                      .map(value -> value == null ? "null" : Values.toText(Values.of(value)))
-                      .collect(Collectors.joining("|")))
+          .map(row ->
+              row.stream()
+                  .map(value -> value == null ? "null" : Values.toText(Values.of(value)))
+                  .collect(Collectors.joining("|")))
           .toList();
     }
   }

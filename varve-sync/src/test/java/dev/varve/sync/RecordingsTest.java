@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -33,6 +34,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Syncs tables that payloads have shaped.
 class RecordingsTest {
@@ -91,7 +94,9 @@ class RecordingsTest {
       }
     }
     Table table = base.session.schema().table("t");
-    Set<RecordedField> distinct = new HashSet<>(table.series().fields().values());
+    // Each device has all payloads, and so as many columns as there are fields and kinds.
+    Set<String> distinct = new HashSet<>();
+    payloads.forEach(each -> each.forEach((path, value) -> distinct.add(path + value.getClass())));
     assertEquals(table.columns().size() - 3, distinct.size());
     for (List<Object> row :
         base.session.execute("SELECT *, extract(epoch FROM ts)::int FROM t").toList()) {
@@ -99,10 +104,43 @@ class RecordingsTest {
       for (int i = 0; i < table.columns().size(); i++) {
         RecordedField field = RecordedField.of(table, table.columns().get(i));
         if (field != null && row.get(i) != null) {
-          found.put(field.path(), row.get(i));
+          found.put(field.path(), row.get(i) instanceof Number n ? n.doubleValue() : row.get(i));
         }
       }
-      assertEquals(payloads.get(((Number) row.getLast()).intValue()), found);
+      Map<String, Object> sent = new HashMap<>(payloads.get(((Number) row.getLast()).intValue()));
+      sent.replaceAll((_, value) -> value instanceof Number n ? n.doubleValue() : value);
+      assertEquals(sent, found);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"012", "021", "102", "120", "201", "210", "01", "10"})
+  void integers_and_floats_of_one_field_share_an_exact_column(String order) {
+    List<Object> values = List.of(2L, 0.1 + 0.2, (1L << 53) + 1);
+    for (Origin origin : List.of(Origin.LINES, Origin.RECORDER)) {
+      String table = origin.name().toLowerCase(Locale.ROOT);
+      List<Node> gateways = order.chars().mapToObj(_ -> new Node()).toList();
+      for (int i = 0; i < gateways.size(); i++) {
+        Object value = values.get(order.charAt(i) - '0');
+        var _ =
+            new SeriesWriter(gateways.get(i).session, origin, "", Cancellation::never)
+                .write(List.of(new Reading(table, Instant.EPOCH, Map.of("v", value))));
+        var _ = gateways.get(i).syncTo(base, Node.builder("g" + i, table));
+      }
+      assertEquals(
+          List.of(
+              order.length() == 2
+                  ? "2.3|double precision"
+                  : "9007199254740995.30000000000000004|numeric"),
+          base.rows("SELECT sum(v), min(pg_typeof(v)::text) FROM " + table));
+      for (int i = 0; i < gateways.size(); i++) {
+        try (Node gateway = gateways.get(i);
+            Sync sync =
+                gateway.open(
+                    Node.builder("g" + i, table), message -> base.receive("NONE", message))) {
+          assertEquals(List.of(new TableCheck(table, 1, 0, 0, 0)), sync.check());
+        }
+      }
     }
   }
 
@@ -151,6 +189,7 @@ class RecordingsTest {
     write(device, "t", 0, Map.of());
     device.run(
         "BEGIN", "SELECT drop_chunks('t', to_timestamp(3))", "DELETE FROM t WHERE n = 4", "COMMIT");
+    assertThrows(SyncException.class, () -> device.syncTo(base, Node.builder("r1", "t")));
     assertEquals(1, device.syncTo(base, Node.builder("r1", "t")).getFirst().lost());
     assertEquals(List.of("0", "1", "2", "3"), base.rows("SELECT n FROM t ORDER BY 1"));
   }
@@ -292,13 +331,12 @@ class RecordingsTest {
     }
     Shape shape = Shape.of("r1", "public", device.session.schema().table("t"));
     IntStream.of(0, 1)
-        .forEach(
-            i ->
-                messages.add(
-                    Messages.seal(
-                        Messages.WITH_FIELDS,
-                        Messages.PART,
-                        Messages.request(shape, i).number(i).text("part"))));
+        .forEach(i ->
+            messages.add(
+                Messages.seal(
+                    Messages.WITH_FIELDS,
+                    Messages.PART,
+                    Messages.request(shape, i).number(i).text("part"))));
     Random random = new Random(Samples.seed());
     for (int round = 0; round < 1000; round++) {
       Messages.Opened opened = Messages.open(messages.get(round % messages.size()), _ -> {});

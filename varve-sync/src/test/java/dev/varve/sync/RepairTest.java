@@ -199,8 +199,8 @@ class RepairTest {
         message -> {
           if (message[1] == Messages.SUMS) {
             device.run("SELECT unpin_range('t', to_timestamp(1), to_timestamp(100))");
-            // A write enforces the TTL before it returns.
-            device.run("UPDATE t SET v = n WHERE n = 1");
+            // A schema change enforces the TTL before it returns.
+            device.run("COMMENT ON SCHEMA public IS 'checked'");
             assertEquals(100, device.number("SELECT count(*) FROM t"));
           }
           return base.receive("NONE", message);

@@ -254,6 +254,8 @@ class SyncTest {
     device.restart();
     long kept = device.number("SELECT count(*) FROM t");
 
+    String error = assertThrows(SyncException.class, this::sync).getMessage();
+    assertTrue(error.contains(170 - kept + " rows were deleted before they were sent"), error);
     assertEquals(170 - kept, sync().lost());
     assertEquals(30 + kept, base.number("SELECT count(*) FROM t"));
     assertEquals(170 - kept, base.number("SELECT lost FROM varve_sync.status"));
@@ -281,6 +283,7 @@ class SyncTest {
     device.restart();
     photograph(4, 100);
 
+    assertThrows(SyncException.class, this::sync);
     assertEquals(100, sync().lost() + base.number("SELECT count(*) FROM t"));
     assertEquals(arrives ? 3 : 0, base.number("SELECT count(*) FROM t WHERE n <= 3"));
   }

@@ -110,12 +110,13 @@ final class Runner implements AutoCloseable {
   /// that the stored clock still expires older rows, and ends the pause by setting each stored TTL
   /// again.
   private void acceptClock() throws Exception {
-    execute("INSERT INTO kept VALUES ('2020-01-01', -1, 'expired when written')");
+    String insert = "sql INSERT INTO kept VALUES ('2020-01-01', -1, 'expired when written')";
+    assertEquals(List.of("1 changed"), reply(new Step(insert, List.of())));
     assertEquals(List.of("no rows"), execute("SELECT note FROM kept WHERE id < 0"));
     for (String statement :
         execute(
             """
-            SELECT format('ALTER TABLE %s SET (ttl = %L)', c.oid::regclass, substr(o, 5))
+            SELECT format('ALTER TABLE %s SET (ttl = %L, confirm)', c.oid::regclass, substr(o, 5))
             FROM pg_class c, unnest(c.reloptions) o WHERE o LIKE 'ttl=%'
             """)) {
       execute(statement);
@@ -132,7 +133,18 @@ final class Runner implements AutoCloseable {
         && reply.size() < step.reply().size();
   }
 
+  /// The scripts check a stored TTL with a row that has expired, which only a replica may write.
   private List<String> reply(Step step) throws Exception {
+    List<String> reply = attempt(step);
+    if (!step.mustFail() && detail.contains("would delete the row at once")) {
+      execute("SET session_replication_role = replica");
+      reply = attempt(step);
+      execute("RESET session_replication_role");
+    }
+    return reply;
+  }
+
+  private List<String> attempt(Step step) throws Exception {
     detail = "";
     try {
       return Replies.shorten(run(step));
@@ -182,24 +194,22 @@ final class Runner implements AutoCloseable {
     String expanded =
         RANGE
             .matcher(command)
-            .replaceAll(
-                range ->
-                    Matcher.quoteReplacement(
-                        IntStream.rangeClosed(
-                                Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)))
-                            .mapToObj(i -> range.group(3).replace("#", Integer.toString(i)))
-                            .collect(Collectors.joining(" "))));
+            .replaceAll(range ->
+                Matcher.quoteReplacement(
+                    IntStream.rangeClosed(
+                            Integer.parseInt(range.group(1)), Integer.parseInt(range.group(2)))
+                        .mapToObj(i -> range.group(3).replace("#", Integer.toString(i)))
+                        .collect(Collectors.joining(" "))));
     Reply reply = redis.call(RedisClient.words(expanded));
     if (reply instanceof Reply.Failure(String text)) {
       detail = " (" + text + ")";
     }
     // Each fixture is written at another instant, which stream consumers record.
     return TIME.matcher(RedisClient.text(reply))
-        .replaceAll(
-            match -> {
-              long time = Long.parseLong(match.group(1));
-              return time >= written[0] && time <= written[1] ? "<written>" : match.group();
-            });
+        .replaceAll(match -> {
+          long time = Long.parseLong(match.group(1));
+          return time >= written[0] && time <= written[1] ? "<written>" : match.group();
+        });
   }
 
   private List<String> keys(String database) throws Exception {

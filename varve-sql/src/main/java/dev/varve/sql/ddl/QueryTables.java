@@ -193,6 +193,9 @@ record QueryTables(DdlContext ddl) {
         count += size;
       }
     }
+    if (count > 0) {
+      query.filled(ddl.statement(), table);
+    }
     return count;
   }
 

@@ -45,7 +45,7 @@ record RollUpDefinitions(DdlContext ddl) {
     rest.remove("timescaledb.materialized_only", "false");
     rest.remove("timescaledb.create_group_indexes");
     for (String option : rest.keySet()) {
-      if (!option.equals("ttl") && !option.equals("max_size")) {
+      if (!List.of("ttl", "max_size", "pins", "confirm").contains(option)) {
         throw new SqlException(
             SqlState.FEATURE_NOT_SUPPORTED,
             "a roll-up takes the options ttl and max_size, not " + Names.quote(option));

@@ -6,11 +6,12 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.function.PinsOption;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Casts;
-import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Parses and checks the table options of a time series, and those of its columns.
 final class SeriesOptions {
-  private static final long TTL_SECONDS_MAX = 36_525L * 86_400;
+
   private static final long SIZE_MIN = 1 << 20;
 
   private static final Pattern LISTED_NAME = Pattern.compile("(?:\"[^\"]*+\"|[^,])++");
@@ -94,9 +95,13 @@ final class SeriesOptions {
       if (!draft.ddl.schema().referencesTo(draft.original).isEmpty()) {
         throw draft.invalid("cannot become a time series, because a foreign key refers to it");
       }
-      return create(draft, options);
     }
-    return limits(draft, draft.series, options);
+    TimeSeries series =
+        options.containsKey("timeseries") || isHypertable(options)
+            ? create(draft, options)
+            : limits(draft, draft.series, options);
+    TtlOption.requireConfirmation(draft, series, options);
+    return series;
   }
 
   private static @Nullable TimeSeries limits(
@@ -108,6 +113,13 @@ final class SeriesOptions {
             .anyMatch(
                 name -> name.matches(TableOptions.TIMESCALE) && !name.endsWith(".hypertable"))) {
       throw draft.invalid("is not a hypertable");
+    }
+    String pins = options.get("pins");
+    if (pins != null) {
+      if (old == null) {
+        throw draft.invalid("needs TIMESERIES(column) for pins");
+      }
+      draft.pins = PinsOption.parse(pins);
     }
     String group = options.get("size_group");
     String key = options.get("deduplicate");
@@ -129,14 +141,17 @@ final class SeriesOptions {
     if (maxBytes == 0 && group != null && shared != null) {
       throw draft.invalid("needs max_size for its size_group");
     }
-    return new TimeSeries(
-        old.slot(),
-        ttl == null ? old.ttlSeconds() : seconds(ttl),
-        maxBytes,
-        old.rollUp(),
-        maxBytes == 0 ? null : shared,
-        key == null ? old.uniqueSlots() : uniqueSlots(draft, old, key),
-        old.fields());
+    TimeSeries series =
+        new TimeSeries(
+            old.slot(),
+            ttl == null ? old.ttlSeconds() : TtlOption.seconds(ttl),
+            maxBytes,
+            old.rollUp(),
+            maxBytes == 0 ? null : shared,
+            key == null ? old.uniqueSlots() : uniqueSlots(draft, old, key),
+            old.fields());
+    // An equal but new instance stands for setting the TTL again.
+    return ttl == null && series.equals(old) ? old : series;
   }
 
   private static List<Integer> uniqueSlots(TableDraft draft, TimeSeries series, String names) {
@@ -161,19 +176,18 @@ final class SeriesOptions {
     Set<Integer> key = new TreeSet<>(series.uniqueSlots());
     Map<Integer, RecordedField> fields = new HashMap<>(series.fields());
     set.options()
-        .forEach(
-            (option, value) -> {
-              if (!option.equals("deduplicate")) {
-                fields.compute(
-                    slot, (_, old) -> RecordedField.with(old, option, set.reset() ? null : value));
-              } else if (set.reset() || !(Boolean) Casts.convert(value, SqlType.BOOLEAN)) {
-                key.remove(slot);
-              } else if (series.deduplicates()) {
-                key.add(slot);
-              } else {
-                throw draft.invalid("needs the table option deduplicate first");
-              }
-            });
+        .forEach((option, value) -> {
+          if (!option.equals("deduplicate")) {
+            fields.compute(
+                slot, (_, old) -> RecordedField.with(old, option, set.reset() ? null : value));
+          } else if (set.reset() || !(Boolean) Casts.convert(value, SqlType.BOOLEAN)) {
+            key.remove(slot);
+          } else if (series.deduplicates()) {
+            key.add(slot);
+          } else {
+            throw draft.invalid("needs the table option deduplicate first");
+          }
+        });
     draft.series = series.with(List.copyOf(key), fields);
   }
 
@@ -186,18 +200,6 @@ final class SeriesOptions {
       draft.series =
           series.with(series.uniqueSlots().stream().filter(each -> each != slot).toList(), fields);
     }
-  }
-
-  private static long seconds(String text) {
-    if (text.equalsIgnoreCase("none")) {
-      return 0;
-    }
-    Interval age = Interval.parse(text.matches("\\d+") ? text + " seconds" : text);
-    long seconds = age.days() * 86_400L + Math.ceilDiv(age.micros(), 1_000_000);
-    if (age.months() != 0 || seconds < 1 || seconds > TTL_SECONDS_MAX) {
-      throw invalid("ttl must be from 1 second to 36525 days, in days or smaller units", text);
-    }
-    return seconds;
   }
 
   private static long bytes(String text) {
@@ -216,7 +218,7 @@ final class SeriesOptions {
     return bytes;
   }
 
-  private static SqlException invalid(String rule, String text) {
+  static SqlException invalid(String rule, String text) {
     return new SqlException(
         SqlState.INVALID_PARAMETER_VALUE, rule + ", or none; found " + Values.describe(text));
   }
@@ -245,17 +247,15 @@ final class SeriesOptions {
     if (series != null
         && old.series() != null
         && draft.columns.stream()
-            .anyMatch(
-                c ->
-                    c.slot() == series.slot()
-                        && c.type().isInteger() != old.timeType().isInteger())) {
+            .anyMatch(c ->
+                c.slot() == series.slot() && c.type().isInteger() != old.timeType().isInteger())) {
       throw draft.invalid(
           "cannot change the unit of its time; create another table and copy the rows");
     }
   }
 
   /// Returns the clauses that recreate the settings.
-  static String text(Table table) {
+  static String text(Table table, List<PinAccess.Range> pins) {
     TimeSeries series = table.series();
     return series == null
         ? ""
@@ -263,10 +263,10 @@ final class SeriesOptions {
             + Parser.quote(table.columns().get(table.timeColumn()).name())
             + ")"
             + series.options(table).entrySet().stream()
-                .map(
-                    each ->
-                        " WITH (%s = '%s')"
-                            .formatted(each.getKey(), each.getValue().replace("'", "''")))
-                .collect(Collectors.joining());
+                .map(each ->
+                    " WITH (%s = '%s')"
+                        .formatted(each.getKey(), each.getValue().replace("'", "''")))
+                .collect(Collectors.joining())
+            + (pins.isEmpty() ? "" : " WITH (pins = '" + PinsOption.text(pins) + "')");
   }
 }

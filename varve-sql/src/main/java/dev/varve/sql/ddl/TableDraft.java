@@ -18,6 +18,7 @@ import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.exec.RowExpression;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.plan.bind.SystemColumns;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.write.TableWriter;
@@ -50,6 +51,9 @@ final class TableDraft {
   final int namespace;
   String name;
   @Nullable TimeSeries series;
+
+  /// The ranges that replace the pinned ones, or null.
+  @Nullable List<PinAccess.Range> pins;
 
   /// The distribution column's slot in a stored row, -1 for a reference table, or null.
   @Nullable Integer distribution;
@@ -125,6 +129,11 @@ final class TableDraft {
     hints = hints.retaining(saved);
     if (!hints.equals(entry.hints())) {
       ddl.editor().set(ddl.schema().with(entry.with(hints)));
+    }
+    if (pins != null) {
+      PinAccess stored = ddl.statement().pins();
+      stored.list(saved).forEach(range -> stored.set(saved, range, false));
+      pins.forEach(range -> stored.set(saved, range, true));
     }
     return saved;
   }

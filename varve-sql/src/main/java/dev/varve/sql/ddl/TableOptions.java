@@ -26,6 +26,8 @@ final class TableOptions {
           "ttl",
           "max_size",
           "size_group",
+          "pins",
+          "confirm",
           "deduplicate",
           "distribute_by",
           "replicated",

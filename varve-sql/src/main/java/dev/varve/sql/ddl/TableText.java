@@ -16,6 +16,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ public final class TableText {
 
   /// Returns `CREATE TABLE`, and statements around it for the sequences, indexes and constraints
   /// that it cannot declare.
-  public static String of(Schema schema, Table table) {
+  public static String of(Schema schema, Table table, List<PinAccess.Range> pins) {
     List<String> parts =
         new ArrayList<>(table.columns().stream().map(c -> column(schema, table, c)).toList());
     StringBuilder after = new StringBuilder();
@@ -94,7 +95,7 @@ public final class TableText {
         + String.join(",\n  ", parts)
         + "\n)"
         + (table.isPartitioned() ? " PARTITION BY " + partitions.key(table) : "")
-        + SeriesOptions.text(table)
+        + SeriesOptions.text(table, pins)
         + Distributing.text(table)
         + options(table.engineOption())
         + ";"
@@ -173,9 +174,8 @@ public final class TableText {
   private static String options(Map<String, String> options) {
     StringJoiner text = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
     new TreeMap<>(options)
-        .forEach(
-            (name, value) ->
-                text.add(Parser.quote(name) + " = '" + value.replace("'", "''") + "'"));
+        .forEach((name, value) ->
+            text.add(Parser.quote(name) + " = '" + value.replace("'", "''") + "'"));
     return text.toString();
   }
 

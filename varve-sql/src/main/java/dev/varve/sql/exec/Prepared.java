@@ -545,7 +545,23 @@ public final class Prepared {
       return new Explanation(explain, plan.command, plan.estimates).run(context, parameters);
     }
     lastVariant = variants == null ? null : plan;
-    return plan.idle().run(context, parameters);
+    Result result = plan.idle().run(context, parameters);
+    if (!uses.isEmpty()
+        && command.change() instanceof Command.Insert insert
+        && result.updateCount() != 0) {
+      filled(context, insert.target().table());
+    }
+    return result;
+  }
+
+  /// Notes that the rows of this statement have been inserted into a table.
+  public void filled(StatementContext context, Table target) {
+    for (Use use : uses) {
+      Table source = use.relation() == target.id() ? null : schema.findTable(use.relation());
+      if (source != null) {
+        context.transaction().store().filled(context, target, source);
+      }
+    }
   }
 
   private Prepared variant(

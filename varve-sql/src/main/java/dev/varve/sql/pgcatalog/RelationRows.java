@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.catalog.PgRelation;
 import dev.varve.sql.catalog.PgRoles;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.ReplicaIdentity;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Sequence;
@@ -18,6 +19,8 @@ import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.View;
+import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.function.PinsOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -143,6 +146,13 @@ final class RelationRows {
         options.put("state", rows.schema().qualifiedName(rows.schema().entry(state.id())));
       }
       options.putAll(series.options(table));
+      List<PinAccess.Range> pins =
+          rows.needs("reloptions")
+              ? rows.context().pins().list(state == null ? table : state)
+              : List.of();
+      if (!pins.isEmpty() && rows.context().rights().allows(entry, Privilege.SELECT)) {
+        options.put("pins", PinsOption.text(pins));
+      }
     }
     options.putAll(table.engineOption());
     if (table.distribution() instanceof Distribution(int column)) {

@@ -18,6 +18,7 @@ import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.storage.PreparedTransactions;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.series.Pins;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Signals;
@@ -316,7 +317,11 @@ record Controls(Session session) {
                   ? null
                   : session.schema().namespace(session.schema().relation(show.table())).name());
       case "columns" -> describe(show);
-      case "create table" -> single("statement", TableText.of(session.schema(), table(show)));
+      case "create table" ->
+          single(
+              "statement",
+              TableText.of(
+                  session.schema(), table(show), Pins.committed(session.store, table(show).id())));
       default -> {
         SqlResult setting = settings().execute(show);
         yield setting != null ? setting : single(subject, session.settings().show(subject));

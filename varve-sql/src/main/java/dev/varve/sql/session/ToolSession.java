@@ -14,4 +14,11 @@ public final class ToolSession {
     session.abortOnError(false);
     return session;
   }
+
+  /// Returns such a session for a recorder. Its rows count as the newest, whatever their times are.
+  public static Session openLive(Database database) {
+    Session session = open(database);
+    session.interrupts.recordsLive = true;
+    return session;
+  }
 }

@@ -17,14 +17,12 @@ public interface Feature {
   ///
   /// @param schema the schema after the commit
   /// @param changes empty unless it changes the catalog
-  /// @param lastId the highest id of an entry or a space so far
   /// @param staged the transaction's staged writes, if the batch does not hold them
   record Commit(
       SqlTransaction transaction,
       WriteBatch batch,
       Schema schema,
       List<Catalog.Change> changes,
-      int lastId,
       @Nullable StagedCommit staged) {}
 
   /// Returns what must see a transaction's changes of a table that it has locked, or null. At most
@@ -32,6 +30,18 @@ public interface Feature {
   default @Nullable RowWatcher watch(SqlTransaction transaction, Table table, WriteSet rows) {
     return null;
   }
+
+  /// Returns the rows of a time series that this feature has yet to send, or null.
+  default @Nullable Backlog backlog(SqlStore store, Table table) {
+    return null;
+  }
+
+  /// Called before a row is written with a time that is older than its table's TTL. It may reject
+  /// the row.
+  default void writingExpired(StatementContext context, Table table, long time) {}
+
+  /// Called after a statement that reads `source` has inserted rows into `target`.
+  default void filled(StatementContext context, Table target, Table source) {}
 
   /// Called before a table's rows move to another space, which starts empty.
   default void replacing(StatementContext context, Table table, SpaceState next) {}

@@ -47,6 +47,10 @@ public final class Interrupts implements LockOwner {
   final SessionSequences sequences = new SessionSequences();
   public final SessionSchema names = new SessionSchema();
   public final ZoneLags zoneLags = new ZoneLags();
+
+  /// Whether the session writes messages as they arrive, so that none of its rows is a backfill.
+  public boolean recordsLive;
+
   private @Nullable Routines routines;
   private final Map<Class<?>, Object> kept = new HashMap<>(0);
 

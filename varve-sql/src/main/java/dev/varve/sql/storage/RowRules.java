@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.IndexRules;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.shard.ShardRole;
@@ -21,6 +22,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.type.time.SeriesTimes;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
@@ -67,9 +69,6 @@ public final class RowRules {
 
   private static final Object[] NO_COLUMNS = {};
 
-  /// A present time in any coarser unit is below this count of nanoseconds.
-  private static final long NANOS_MIN = 100_000_000_000_000_000L;
-
   /// The indexes other than the primary key.
   final IndexKeys[] secondary;
 
@@ -87,6 +86,8 @@ public final class RowRules {
 
   /// The position of the time if the table has a TTL, or -1.
   public final int expiringColumn;
+
+  private final boolean retains;
 
   private final Column[] columns;
 
@@ -111,6 +112,8 @@ public final class RowRules {
         table.series() != null && table.series().ttlSeconds() > 0 && table.series().rollUp() == null
             ? table.timeColumn()
             : -1;
+    retains =
+        table.series() != null && table.series().hasRetention() && table.series().rollUp() == null;
     outdated = table.indexes().stream().anyMatch(Index::isOutdated);
     columns = table.columns().toArray(Column[]::new);
     partitionKeys =
@@ -242,6 +245,9 @@ public final class RowRules {
     }
     if (partitionKeys != null) {
       partitionKeys.require(context, row);
+    }
+    if (retains) {
+      requireRetained(context, old, row);
     }
   }
 
@@ -379,9 +385,7 @@ public final class RowRules {
     if (given instanceof UnreadValue) {
       return given;
     }
-    if (ordinal == expiringColumn && given instanceof Long number && purpose != Purpose.REWRITE) {
-      requireUnexpired(column, number, purpose);
-    }
+
     return convert(
         context,
         given == Column.DEFAULT
@@ -390,24 +394,37 @@ public final class RowRules {
         column);
   }
 
-  /// Rejects an integer time in the wrong unit, whose row would vanish without an error.
-  private void requireUnexpired(Column column, long number, Purpose purpose) {
-    boolean nanos = column.type().isInteger();
-    long horizon = requireNonNull(table.series()).horizon(System.currentTimeMillis());
-    if (nanos
-        ? purpose == Purpose.INSERT && number < Math.min(NANOS_MIN, 1000 * horizon)
-        : number < horizon) {
+  /// Throws if the TTL of a time series would delete a new row of this time at once.
+  public void requireUnexpired(StatementContext context, long ticks) {
+    SqlStore store = context.transaction.store;
+    if (SeriesTimes.toMicros(ticks, table.timeType())
+        < requireNonNull(table.series()).horizon(store.clock.millis())) {
+      store.features.forEach(feature -> feature.writingExpired(context, table, ticks));
+    }
+  }
+
+  /// Rejects a row that retention would delete at once.
+  private void requireRetained(
+      StatementContext context, @Nullable Object @Nullable [] old, @Nullable Object[] row) {
+    TimeSeries series = requireNonNull(table.series());
+    Object time = expiringColumn < 0 ? null : row[expiringColumn];
+    if (time != null && (old == null || !time.equals(old[expiringColumn]))) {
+      requireUnexpired(context, SeriesTimes.ticks(time));
+    }
+    long bytes = 0;
+    for (int i = 0; i < separable.length && series.maxBytes() > 0; i++) {
+      Object value = row[separable[i]];
+      bytes +=
+          value instanceof byte[] || value instanceof StreamedBytes
+              ? StreamedBytes.length(value)
+              : 0;
+    }
+    if (bytes > series.maxBytes()) {
       throw new SqlException(
-              SqlState.DATETIME_FIELD_OVERFLOW,
-              "the TTL of table %s would delete the row at once, because the integer %d in column %s counts %s since 1970"
-                  .formatted(
-                      Names.quote(table.name()),
-                      number,
-                      Names.quote(column.name()),
-                      nanos ? "nanoseconds" : "microseconds"))
-          .withHint(
-              "Convert seconds with "
-                  + (nanos ? "to_nanos(to_timestamp(n))." : "to_timestamp(n)."));
+              SqlState.STRING_DATA_RIGHT_TRUNCATION,
+              "a row of %d bytes exceeds the max_size of table %s"
+                  .formatted(bytes, Names.quote(table.name())))
+          .withHint("Raise max_size.");
     }
   }
 

@@ -19,9 +19,37 @@ public final class SeriesChanges {
   /// Whether the changes leave the results of roll-ups as they are.
   public boolean keepsRollUps;
 
-  void inserted(byte[] key) {
+  /// The id of the table, once the transaction has opened it for writing.
+  public int table;
+
+  /// The rows that the transaction inserts have greater ids.
+  public long floorId = Long.MAX_VALUE;
+
+  /// The least and the greatest time of its new rows.
+  public long oldestAdded = Long.MAX_VALUE;
+
+  public long newestAdded = Long.MIN_VALUE;
+
+  /// The least time, in microseconds, of the expired rows that it has loaded from a dump.
+  public long oldestExpired = Long.MAX_VALUE;
+
+  void opened(int id, long lastRowId) {
+    table = id;
+    floorId = Math.min(floorId, lastRowId);
+  }
+
+  /// @param copied whether a schema change copies the row
+  void inserted(byte[] key, boolean copied) {
     long time = SeriesKey.of(key).time();
     written.add(time, time);
+    if (!copied) {
+      added(time, time);
+    }
+  }
+
+  void added(long oldest, long newest) {
+    oldestAdded = Math.min(oldestAdded, oldest);
+    newestAdded = Math.max(newestAdded, newest);
   }
 
   void updated(byte[] key) {

@@ -170,8 +170,7 @@ final class SeriesCommit {
     if (series == null) {
       return false;
     }
-    long horizon =
-        SeriesTimes.fromMicros(series.horizon(System.currentTimeMillis()), table.timeType());
+    long horizon = SeriesTimes.fromMicros(series.horizon(store.clock.millis()), table.timeType());
     return (limited && size > series.maxBytes())
         || (oldest < horizon && oldest < horizon - ZoneLags.micros(store, table));
   }

@@ -94,6 +94,8 @@ public final class SqlStore {
   /// Null unless this node can coordinate transactions on data shards.
   volatile ShardWork.@Nullable Source shards;
 
+  public final RetentionClock clock;
+
   volatile List<Feature> features = List.of();
   volatile @Nullable Function<StatementContext, PinAccess> pins;
 
@@ -121,6 +123,7 @@ public final class SqlStore {
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
+    clock = storage.clock();
     tuning = storage.tuning();
     unsynced = new UnsyncedCommits(tuning);
     this.compiler = compiler;
@@ -162,6 +165,22 @@ public final class SqlStore {
   /// Returns an installed feature.
   public <F extends Feature> F feature(Class<F> type) {
     return requireNonNull(findFeature(type));
+  }
+
+  /// Tells the features that a statement which reads `source` has inserted rows into `target`.
+  public void filled(StatementContext context, Table target, Table source) {
+    features.forEach(feature -> feature.filled(context, target, source));
+  }
+
+  /// Returns the rows of a time series that have yet to be sent.
+  public Backlog backlog(Table table) {
+    for (Feature feature : features) {
+      Backlog backlog = feature.backlog(this, table);
+      if (backlog != null) {
+        return backlog;
+      }
+    }
+    return Backlog.NONE;
   }
 
   @Nullable RowWatcher watch(SqlTransaction transaction, Table table, WriteSet rows) {
@@ -727,12 +746,7 @@ public final class SqlStore {
     }
     Feature.Commit commit =
         new Feature.Commit(
-            transaction,
-            batch,
-            changed == null ? schema : changed,
-            changes,
-            lastId.get(),
-            decision);
+            transaction, batch, changed == null ? schema : changed, changes, decision);
     for (Feature feature : features) {
       feature.committing(commit);
     }

@@ -62,6 +62,11 @@ public interface Storage {
     return hasLatestVersion();
   }
 
+  /// Returns the clocks of retention.
+  default RetentionClock clock() {
+    return System::currentTimeMillis;
+  }
+
   /// Returns the id of the data's history, which a restore changes. It is 0 if the data is
   /// replicated and has not been restored.
   default long history() {

@@ -73,6 +73,9 @@ public final class TableRows {
   TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
     times = table.series() == null ? null : transaction.tables.changesOf(table.space());
+    if (times != null) {
+      times.opened(table.id(), writes.space.lastRowId.get());
+    }
     this.writes = writes;
     this.transaction = transaction;
     seriesPrefix = table.space().columnar() ? SeriesKey.prefix(table.space(), SeriesKey.ROW) : null;
@@ -225,6 +228,7 @@ public final class TableRows {
         return false;
       }
       times.written.addSorted(micros, count);
+      times.added(micros[0], micros[count - 1]);
     }
     rows.add(table, columns, count, following);
     return true;
@@ -383,7 +387,7 @@ public final class TableRows {
       transaction.write(node, stored, 1);
     }
     if (times != null) {
-      times.inserted(key);
+      times.inserted(key, existing);
     }
     lastKey = key;
     if (watcher != null) {

@@ -36,6 +36,11 @@ public final class ZoneLags {
     return apply(table) ? 1_000_000L * records(store).readLag(table.id()) : 0;
   }
 
+  /// Likewise, including the rows that this session has written.
+  public long microsAfterCommit(SqlStore store, Table table) {
+    return Math.max(micros(store, table), 1_000_000L * written.getOrDefault(table.id(), 0));
+  }
+
   /// Notes that a session writes a row. A zone counts with its winter time.
   public void note(Table table, Zone zone) {
     if (table.id() != lastTable || !zone.equals(lastZone)) {
@@ -73,10 +78,9 @@ public final class ZoneLags {
     // A lag stays until it is stored, since this commit may fail and be tried again.
     written
         .entrySet()
-        .removeIf(
-            lag ->
-                schema.findTable(lag.getKey()) == null
-                    || lag.getValue() <= records(store).readLag(lag.getKey()));
+        .removeIf(lag ->
+            schema.findTable(lag.getKey()) == null
+                || lag.getValue() <= records(store).readLag(lag.getKey()));
     written.forEach((table, seconds) -> records(store).putLag(batch, table, seconds));
     lastZone = null;
   }

@@ -11,7 +11,7 @@ public sealed interface Ddl extends Statement {
   record Source(String text, int position) {}
 
   /// `CREATE TABLE`. Column constraints are listed with the table's. The options hold `WITH (...)`,
-  /// `engine`, `auto_increment`, `timeseries` (a column) and `ttl` (seconds).
+  /// `engine`, `auto_increment`, `timeseries` (a column) and `ttl` (an interval).
   record CreateTable(
       Name name,
       boolean ifNotExists,

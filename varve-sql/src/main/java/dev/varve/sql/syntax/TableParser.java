@@ -157,7 +157,7 @@ final class TableParser {
         if (in.peek().text().matches("0+")) {
           throw in.expected("a positive duration");
         }
-        options.put("ttl", Long.toString(in.integer(Integer.MAX_VALUE) * secondsPerUnit()));
+        options.put("ttl", in.integer(Integer.MAX_VALUE) + timeUnit());
       } else if (!in.accept("without", "oids") && !in.accept("using", "heap") && !tablespace()) {
         return options;
       }
@@ -192,18 +192,15 @@ final class TableParser {
     return true;
   }
 
-  private long secondsPerUnit() {
-    if (in.acceptAny("d", "day", "days")) {
-      return 86_400;
-    }
-    if (in.acceptAny("h", "hr", "hrs", "hour", "hours")) {
-      return 3_600;
-    }
-    if (in.acceptAny("m", "min", "mins", "minute", "minutes")) {
-      return 60;
-    }
-    in.acceptAny("s", "sec", "secs", "second", "seconds");
-    return 1;
+  /// Returns the unit after a number, if there is one. The option decides whether it is clear.
+  private String timeUnit() {
+    String unit = in.peek().text();
+    return in.acceptAny(
+            "d", "day", "days", "h", "hr", "hrs", "hour", "hours", "m", "min", "mins", "minute",
+            "minutes", "s", "sec", "secs", "second", "seconds", "w", "week", "weeks", "mon",
+            "month", "months", "y", "year", "years")
+        ? " " + unit
+        : "";
   }
 
   /// Reads options in parentheses. An option without a value is `true`.

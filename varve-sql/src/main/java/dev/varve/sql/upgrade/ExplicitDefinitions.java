@@ -6,9 +6,11 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Definition;
 import dev.varve.sql.catalog.Domain;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.InstalledExtension;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Policy;
 import dev.varve.sql.catalog.QueryText;
+import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.StoredQuery;
@@ -100,8 +102,24 @@ final class ExplicitDefinitions {
                 columns(table.columns()),
                 checks(table.checks(), table.columns()),
                 sql -> expression(sql, table.columns(), null));
+        case Routine routine when isRetentionPolicy(routine) -> withUnit(routine);
         default -> RoutineTexts.replace(schema, definition, this::routineText);
       };
+    }
+
+    private boolean isRetentionPolicy(Routine routine) {
+      return routine.name().equals("add_retention_policy")
+          && InstalledExtension.owning(schema, routine.id()) != null;
+    }
+
+    /// The body that an earlier release installed gives the TTL no unit.
+    private Routine withUnit(Routine routine) {
+      return routine.body() instanceof Routine.Source(String language, String text)
+          ? routine.with(
+              new Routine.Source(
+                  language,
+                  text.replace("coalesce(seconds, 0));", "coalesce(seconds, 0) || ' seconds');")))
+          : routine;
     }
 
     private List<Column> columns(List<Column> columns) {

@@ -136,7 +136,7 @@ DECLARE seconds bigint := ceil(extract(epoch FROM drop_after - date_trunc('month
   + 86400 * (366 * extract(year FROM drop_after) + 31 * extract(month FROM drop_after));
 BEGIN
   IF (@schema@._timescaledb_series(relation)).ttl IS NULL THEN
-    EXECUTE format('ALTER TABLE %s SET (ttl = %L)', relation, coalesce(seconds, 0));
+    EXECUTE format('ALTER TABLE %s SET (ttl = %L)', relation, coalesce(seconds, 0) || ' seconds');
     RETURN relation::oid;
   ELSIF if_not_exists THEN
     RAISE NOTICE '% already has a retention policy, skipping', relation;

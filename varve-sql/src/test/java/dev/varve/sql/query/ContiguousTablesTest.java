@@ -82,11 +82,10 @@ final class ContiguousTablesTest {
               db,
               Pattern.compile("[$@]")
                   .matcher(template)
-                  .replaceAll(
-                      match ->
-                          match.group().equals("@")
-                              ? "" + random.nextInt(100)
-                              : "'" + random.nextInt(6) + "'"));
+                  .replaceAll(match ->
+                      match.group().equals("@")
+                          ? "" + random.nextInt(100)
+                          : "'" + random.nextInt(6) + "'"));
         }
         db.run(round % 4 == 1 ? "ROLLBACK" : "COMMIT");
         if (round == 1) {
@@ -127,7 +126,7 @@ final class ContiguousTablesTest {
       assertEquals("90", db.text("SELECT count(*) FROM t"));
       assertTrue(db.text("SHOW CREATE TABLE t").contains("contiguous = true"));
       assertTrue(db.text("EXPLAIN SELECT * FROM t WHERE k = 20").contains("band of 20"));
-      db.run("ALTER TABLE t SET (ttl = '1 day')");
+      db.run("ALTER TABLE t SET (ttl = '1 day', confirm)");
       assertEquals("0", db.text("SELECT count(*) FROM t"));
       db.run("ALTER TABLE t DISTRIBUTE BY NONE");
       assertEquals(

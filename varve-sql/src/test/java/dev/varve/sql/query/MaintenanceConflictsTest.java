@@ -73,7 +73,7 @@ class MaintenanceConflictsTest {
         "INSERT INTO heat VALUES ('2024-01-01 00:30', 1)",
         "INSERT INTO heat SELECT '2025-01-01', g FROM generate_series(1, 5000) g",
         "TRUNCATE heat",
-        "ALTER MATERIALIZED VIEW hourly SET (ttl = '1 day')"
+        "ALTER MATERIALIZED VIEW hourly SET (ttl = '1 day', confirm)"
       })
   void change_under_a_roll_up_is_a_conflict_despite_a_later_refresh(String change) {
     createRollUp();

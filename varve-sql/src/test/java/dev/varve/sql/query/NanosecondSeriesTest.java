@@ -66,11 +66,12 @@ class NanosecondSeriesTest {
     try (TestDatabase db = new TestDatabase()) {
       db.run(
           """
-          CREATE TABLE t (ts bigint, v int) TIMESERIES(ts) TTL 1h;
+          CREATE TABLE t (ts bigint, v int) TIMESERIES(ts);
           SELECT pin_range('t', 1700000000000000001, 1700000000000000002);
           SELECT pin_range(now() - interval '4h', now() - interval '3h');
           INSERT INTO t SELECT 1700000000000000000 + i, i FROM generate_series(0, 3) i;
-          INSERT INTO t SELECT to_nanos(now() - i * interval '1 min'), i FROM unnest('{50,70,200}'::int[]) i
+          INSERT INTO t SELECT to_nanos(now() - i * interval '1 min'), i FROM unnest('{50,70,200}'::int[]) i;
+          ALTER TABLE t TTL 1h
           """);
       db.rows("SELECT pin_range(?, ?, ?)", "t", "2001-01-01", "2001-01-02");
       db.run("PREPARE pin AS SELECT pin_range($1, $2); EXECUTE pin('2002-01-01', '2002-01-02')");

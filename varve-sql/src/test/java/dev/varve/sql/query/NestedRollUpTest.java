@@ -52,7 +52,7 @@ class NestedRollUpTest {
   private static void expire(TestDatabase db, int level, int hour) {
     String alter = (level == 0 ? "ALTER TABLE up" : "ALTER MATERIALIZED VIEW up") + level;
     long age = Duration.between(START, Instant.now()).toSeconds() - 3600L * hour + 1800;
-    db.run(alter + " SET (ttl = '" + age + " seconds')");
+    db.run(alter + " SET (ttl = '" + age + " seconds', confirm)");
     db.run(alter + " SET (ttl = none)");
   }
 

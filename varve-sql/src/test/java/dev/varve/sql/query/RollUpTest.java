@@ -134,7 +134,7 @@ class RollUpTest {
     int hour = random.nextInt(100);
     if (step % 5 == 4) {
       long age = Duration.between(Instant.parse("2024-03-29T00:00:00Z"), Instant.now()).toSeconds();
-      db.run("ALTER TABLE raw SET (ttl = '%d seconds')".formatted(age - 3600L * hour));
+      db.run("ALTER TABLE raw SET (ttl = '%d seconds', confirm)".formatted(age - 3600L * hour));
       db.run("ALTER TABLE raw SET (ttl = none)");
       return;
     }
@@ -161,14 +161,14 @@ class RollUpTest {
       assertTrue(db.rowsRead("SELECT * FROM up") < 250);
       String state = db.text("SELECT tablename FROM pg_tables WHERE tablename LIKE 'up_state%'");
       List<String> before = db.rows("SELECT * FROM up ORDER BY 1, 2");
-      db.run("ALTER TABLE raw SET (ttl = '1 day'); REFRESH MATERIALIZED VIEW up");
+      db.run("ALTER TABLE raw SET (ttl = '1 day', confirm); REFRESH MATERIALIZED VIEW up");
       assertEquals("0", db.text("SELECT count(*) FROM raw"));
       assertEquals(before, db.rows("SELECT * FROM up ORDER BY 1, 2"));
       assertEquals("" + before.size(), db.text("SELECT count(*) FROM " + state));
       assertEquals("42809", db.failure("DELETE FROM " + state));
       assertEquals("42809", db.failure("DROP TABLE " + state));
       assertEquals("2BP01", db.failure("DROP TABLE raw"));
-      db.run("ALTER MATERIALIZED VIEW up SET (ttl = '2 days')");
+      db.run("ALTER MATERIALIZED VIEW up SET (ttl = '2 days', confirm)");
       assertEquals("0", db.text("SELECT count(*) FROM up"));
       db.run("DROP MATERIALIZED VIEW up");
       assertEquals("42P01", db.failure("TABLE " + state));
@@ -188,12 +188,11 @@ class RollUpTest {
       AtomicBoolean done = new AtomicBoolean();
       Thread refresher =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (!done.get()) {
-                      other.run("REFRESH MATERIALIZED VIEW up");
-                    }
-                  });
+              .start(() -> {
+                while (!done.get()) {
+                  other.run("REFRESH MATERIALIZED VIEW up");
+                }
+              });
       try {
         Random random = new Random(37);
         for (int i = 1; i <= 80; i++) {

@@ -222,7 +222,7 @@ class TimeSeriesTest {
       Scripts.check(
           copy,
           """
-          INSERT INTO t VALUES ('2001-01-01', point(5, 0))
+          INSERT INTO t VALUES ('2001-01-01', point(5, 0)) => !22008
           SELECT count(ts) FROM t WHERE st_within(p, 1, 0, 10, 0) => 10
           """);
       Keyspace stored = copy.store().findLayerKeyspace(Storage.LAYER, "btree").orElseThrow();

@@ -66,11 +66,11 @@ final class Attempt implements AutoCloseable {
   /// @param failed the position up to which each transaction commits alone, since one of them has
   ///   failed
   void run(long failed) throws SQLException {
-    if (local.read(SubscriptionProgress::isOfAnotherHistory)) {
+    if (local.read(SubscriptionProgress::isCopy)) {
       throw new SqlException(
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
-          "this store is a restored copy, and would take the changes of its original. If it"
-              + " replaces the original, run ALTER SUBSCRIPTION "
+          "this store is a restored or plain copy, and would take the changes of its original. If"
+              + " it replaces the original, run ALTER SUBSCRIPTION "
               + Quoting.name(subscription.name())
               + " ENABLE");
     }

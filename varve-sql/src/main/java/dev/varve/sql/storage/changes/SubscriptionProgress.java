@@ -1,12 +1,14 @@
 package dev.varve.sql.storage.changes;
 
 import dev.varve.kv.KeyRange;
+import dev.varve.kv.Place;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Subscription;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
@@ -23,7 +25,8 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   /// The position before which all commits have been applied, and the slot from which they came.
   ///
   /// @param history that of the store which has applied them, or 0 if it is unknown
-  public record Applied(long position, String slot, long history) {}
+  /// @param place the [Place] of that store, or empty
+  public record Applied(long position, String slot, long history, String place) {}
 
   private Space space() {
     return subscription.spaces().getFirst();
@@ -38,9 +41,15 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   public Applied applied() {
     byte[] stored = context.read(space(), key(0));
     return stored == null
-        ? new Applied(0, "", 0)
+        ? new Applied(0, "", 0, "")
         : TaggedRecord.decode(
-            stored, in -> new Applied(in.number(1), in.text(2), in.number(TaggedRecord.IGNORABLE)));
+            stored,
+            in ->
+                new Applied(
+                    in.number(1),
+                    in.text(2),
+                    in.number(TaggedRecord.IGNORABLE),
+                    in.text(TaggedRecord.IGNORABLE + 1)));
   }
 
   /// Records that the commits before a position have been applied.
@@ -49,9 +58,17 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   }
 
   /// Returns whether this store is a copy of the one that runs the subscription.
-  public boolean isOfAnotherHistory() {
-    long known = applied().history;
-    return known != 0 && history() != 0 && known != history();
+  public boolean isCopy() {
+    Applied known = applied();
+    return (known.history != 0 && history() != 0 && known.history != history())
+        || (!known.place.isEmpty()
+            && !place().equals(Place.NONE)
+            && !Place.parse(known.place).isSame(place()));
+  }
+
+  private Place place() {
+    Storage storage = context.transaction().store().storage;
+    return storage.isLocal() ? storage.store().place() : Place.NONE;
   }
 
   /// Lets this store run the subscription.
@@ -68,13 +85,14 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   /// no restore has.
   private void save(long position, String slot) {
     long known = history() != 0 ? history() : applied().history;
+    Place place = place();
     put(
         0,
-        TaggedRecord.encode(
-            out ->
-                out.number(1, position)
-                    .text(2, slot)
-                    .number(TaggedRecord.IGNORABLE, known == 0 ? 1 : known)));
+        TaggedRecord.encode(out ->
+            out.number(1, position)
+                .text(2, slot)
+                .number(TaggedRecord.IGNORABLE, known == 0 ? 1 : known)
+                .text(TaggedRecord.IGNORABLE + 1, place.equals(Place.NONE) ? "" : place.text())));
   }
 
   /// Returns the position from which commits apply to each table, by id. Some may have been

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.PinAccess;
-import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.RowWatcher;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
@@ -19,7 +18,6 @@ import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.series.Pins;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
-import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.time.SeriesTimes;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -43,8 +41,7 @@ final class ChangeCapture implements RowWatcher {
   private final boolean isSeries;
   private @Nullable OutboxState state;
   private long stateCommit;
-  private RowRules.@Nullable Expression filter;
-  private boolean filterKnown;
+  private @Nullable UnsentRows unsent;
 
   private ChangeCapture(
       SqlTransaction transaction, SyncedTable synced, Table table, WriteSet rows) {
@@ -230,23 +227,11 @@ final class ChangeCapture implements RowWatcher {
     transaction.write(node, losses.encode(), 0);
   }
 
-  /// A filter that fails must not stop retention, so the row then counts.
   private boolean isSelected(StatementContext context, Node old) {
-    try {
-      if (!filterKnown) {
-        filterKnown = true;
-        byte[] stored = synced.read(SyncedTable.SELECTION);
-        String sql = stored == null ? "" : OutboxSelection.decode(stored).filter();
-        filter = OutboxRead.compile(context, table, sql);
-      }
-      if (filter == null) {
-        return true;
-      }
-      @Nullable Object[] row = requireNonNull(context.get(table, old.key, table.allColumns()));
-      return filter.evaluate(context, row) instanceof Boolean selected && selected;
-    } catch (SqlException _) {
-      return true;
+    if (unsent == null) {
+      unsent = new UnsentRows(synced, table);
     }
+    return unsent.selects(context, old.key);
   }
 
   private void storeRun() {

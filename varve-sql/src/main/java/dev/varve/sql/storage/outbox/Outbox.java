@@ -113,7 +113,8 @@ public final class Outbox implements AutoCloseable {
   private final Interrupts session = session();
   private final KeyRange allMarks;
 
-  private long generation;
+  private long idOffset;
+  private long lossesTaken;
   private boolean closed;
   private boolean delivered;
   private boolean inRound;
@@ -137,6 +138,7 @@ public final class Outbox implements AutoCloseable {
     this.filter = filter;
     synced = requireNonNull(SyncedTable.find(store, id));
     allMarks = KeyRange.prefix(synced.key(SyncedTable.MARK));
+    lossesTaken = committedState().lostReported;
     long age = Math.max(1, System.currentTimeMillis() - committedState().completeAt);
     completeNanos = System.nanoTime() - Math.min(age, Long.MAX_VALUE >> 22) * 1_000_000;
     flightCompleteNanos = completeNanos;
@@ -189,6 +191,11 @@ public final class Outbox implements AutoCloseable {
     return closed || (named != null && named.id() != id);
   }
 
+  /// Returns whether the base needs another [#source], although the table's definition is the same.
+  public boolean isOutdated() {
+    return SyncName.isOutdated(store, schemaName(), table());
+  }
+
   /// Closes this outbox and opens the one that [replaces][#isReplaced] it. Throws SQLSTATE 55P03 if
   /// a writer of that table stays open.
   public Outbox successor() {
@@ -218,9 +225,8 @@ public final class Outbox implements AutoCloseable {
     Table table = store.schema().findTable(id);
     int unit = table != null && table.series() != null && table.timeType().isInteger() ? 1000 : 1;
     return Pins.committed(store, id).stream()
-        .map(
-            pin ->
-                new PinAccess.Range(Math.floorDiv(pin.from(), unit), Math.floorDiv(pin.to(), unit)))
+        .map(pin ->
+            new PinAccess.Range(Math.floorDiv(pin.from(), unit), Math.floorDiv(pin.to(), unit)))
         .toList();
   }
 
@@ -267,7 +273,7 @@ public final class Outbox implements AutoCloseable {
   /// all again.
   public Source source() {
     Source source = change(null, this::select);
-    generation = source.generation.number();
+    idOffset = source.generation.offset(synced.identity);
     return source;
   }
 
@@ -302,7 +308,7 @@ public final class Outbox implements AutoCloseable {
             null,
             (context, state) -> {
               Table table = rows(source).table(context);
-              new OutboxRead(context, synced, table, filter, generation, 0).copy(state, keys);
+              new OutboxRead(context, synced, table, filter, idOffset, 0).copy(state, keys);
               return true;
             });
     inRound = false;
@@ -326,6 +332,30 @@ public final class Outbox implements AutoCloseable {
     }
   }
 
+  /// Returns the rows that were lost since the last call, or else since the base last learned of
+  /// any before this outbox was opened.
+  public long takeLosses() {
+    long before = lossesTaken;
+    lossesTaken = Losses.decode(synced.read(SyncedTable.LOSSES)).lost();
+    return lossesTaken - before;
+  }
+
+  /// Returns whether the base was restored from before deletions that can no longer be repeated.
+  public boolean needsRepair() {
+    return SentDeletions.isIncomplete(synced);
+  }
+
+  /// Notes that a repair has removed the base's extra rows.
+  public void repaired() {
+    var _ =
+        change(
+            null,
+            (context, _) -> {
+              new SentDeletions(context, synced).repaired();
+              return true;
+            });
+  }
+
   /// Returns the point from which this store continues.
   public Writer writer() {
     OutboxState state = committedState();
@@ -345,6 +375,7 @@ public final class Outbox implements AutoCloseable {
               settle(context, state, same && base.token() == state.token);
               if (state.stream != 0 && (!same || base.batches() < state.batches)) {
                 resend(context, state);
+                new SentDeletions(context, synced).restart(base.batches());
               }
               state.stream = base.stream();
               state.batches = base.batches();
@@ -464,9 +495,13 @@ public final class Outbox implements AutoCloseable {
       }
       Table table = table(context.schema());
       addSpan(context, state, table);
-      OutboxRead read = new OutboxRead(context, synced, table, filter, generation, bytes);
+      OutboxRead read = new OutboxRead(context, synced, table, filter, idOffset, bytes);
       boolean more = false;
-      if (scope != Scope.NONE && state.copyFrom != null) {
+      SentDeletions deletions = new SentDeletions(context, synced);
+      if (scope == Scope.ALL && deletions.repeat(read)) {
+        more = true;
+        inRound = false;
+      } else if (scope != Scope.NONE && state.copyFrom != null) {
         more = scope == Scope.ALL || !pins.isEmpty();
         if (more) {
           read.copy(state);
@@ -480,6 +515,9 @@ public final class Outbox implements AutoCloseable {
         OutboxRead.removeMarks(context, synced, read.marks);
       } else {
         marks = read.marks;
+      }
+      if (!read.deletions.isEmpty()) {
+        deletions.add(read.deletions, state.batches + 1);
       }
       long lost = Losses.decode(synced.read(context, SyncedTable.LOSSES)).lost();
       state.lostInFlight = lost - state.lostReported;

@@ -42,11 +42,14 @@ final class OutboxRead {
   /// The marks of [#changes], with their values.
   final Map<ByteBuffer, byte[]> marks = new HashMap<>();
 
+  /// The marks of those that delete a row.
+  final Map<ByteBuffer, Mark> deletions = new HashMap<>();
+
   private final StatementContext context;
   private final SyncedTable synced;
   private final Table table;
   private final RowRules.@Nullable Expression filter;
-  private final long generation;
+  private final long idOffset;
   private final long bytesMax;
   private final long start = System.nanoTime();
   private long bytes;
@@ -57,13 +60,13 @@ final class OutboxRead {
       SyncedTable synced,
       Table table,
       String filter,
-      long generation,
+      long idOffset,
       long bytesMax) {
     this.context = context;
     this.synced = synced;
     this.table = table;
     this.filter = compile(context, table, filter);
-    this.generation = generation;
+    this.idOffset = idOffset;
     this.bytesMax = bytesMax;
   }
 
@@ -91,30 +94,30 @@ final class OutboxRead {
     bytes += 32 + Values.sizeOfAll(row);
   }
 
-  /// Each generation of a time series numbers its first rows from 1, so it is their offset.
+  /// Each generation numbers its first rows from 1. Later rows of a time series need no offset.
   Outbox.Change change(Action action, long syncId, byte[] rowKey, @Nullable Object[] row) {
     Long first = synced.firstTime(table, rowKey);
-    return new Outbox.Change(action, first == null ? syncId : syncId + generation, first, row);
+    boolean unique = synced.identity == RowIdentity.SERIES && first == null;
+    return new Outbox.Change(action, unique ? syncId : syncId + idOffset, first, row);
   }
 
   /// A mark that has changed since it was read stays for a later batch.
   static void removeMarks(
       StatementContext context, SyncedTable synced, Map<ByteBuffer, byte[]> marks) {
     WriteSet writes = context.transaction().writes(synced.space);
-    marks.forEach(
-        (key, value) -> {
-          byte[] bytes = new byte[key.remaining()];
-          key.get(0, bytes);
-          // A new row's mark would count as unsent if it stayed. Only a transaction that is ending
-          // can hold its lock.
-          WriteSet.Node node =
-              Mark.decode(value).kind() == Mark.NEW
-                  ? synced.space.lock(writes, bytes, WriteSet.WRITE)
-                  : synced.space.tryLock(writes, bytes, WriteSet.WRITE);
-          if (node != null && Arrays.equals(writes.latest(node), value)) {
-            context.transaction().write(node, null, 0);
-          }
-        });
+    marks.forEach((key, value) -> {
+      byte[] bytes = new byte[key.remaining()];
+      key.get(0, bytes);
+      // A new row's mark would count as unsent if it stayed. Only a transaction that is ending
+      // can hold its lock.
+      WriteSet.Node node =
+          Mark.decode(value).kind() == Mark.NEW
+              ? synced.space.lock(writes, bytes, WriteSet.WRITE)
+              : synced.space.tryLock(writes, bytes, WriteSet.WRITE);
+      if (node != null && Arrays.equals(writes.latest(node), value)) {
+        context.transaction().write(node, null, 0);
+      }
+    });
   }
 
   /// Estimates the rows that are waiting, apart from those of the marks in `sent`.
@@ -201,6 +204,7 @@ final class OutboxRead {
     if (mark.kind() == Mark.DELETED || mark.kind() == Mark.LEFT) {
       Action action = mark.kind() == Mark.LEFT ? Action.DELETE_AT : Action.DELETE;
       add(action, syncId, rowKey, RowCodec.decode(table, mark.keyRow()));
+      deletions.put(ByteBuffer.wrap(key), mark);
       return;
     }
     @Nullable Object[] row = context.get(table, rowKey, table.allColumns());
@@ -209,6 +213,7 @@ final class OutboxRead {
     } else if (row != null && mark.kind() == Mark.CHANGED) {
       // An earlier version may have passed the filter.
       add(Action.DELETE, syncId, rowKey, row);
+      deletions.put(ByteBuffer.wrap(key), mark);
     } else {
       bytes += key.length + 32;
     }
@@ -228,6 +233,23 @@ final class OutboxRead {
         }
         markCopied(key, rows.value());
       }
+    }
+  }
+
+  /// Marks a deletion that has been sent before, unless its row has returned or has another mark.
+  void repeat(byte[] key, Mark deletion) {
+    byte[] rowKey = synced.markedRow(table, key);
+    byte[] stored = context.read(table.space(), rowKey);
+    boolean present = stored != null && syncId(rowKey, () -> stored) == synced.markedId(key);
+    // A row that has left the filter is deleted on the base while it exists here.
+    if (present != (deletion.kind() == Mark.CHANGED)) {
+      return;
+    }
+    WriteSet writes = context.transaction().writes(synced.space);
+    WriteSet.Node node = synced.space.tryLock(writes, key, WriteSet.WRITE);
+    if (node != null && writes.latest(node) == null) {
+      Mark mark = new Mark(deletion.kind(), synced.nextStamp(), deletion.time(), deletion.keyRow());
+      context.transaction().write(node, mark.encode(), 0);
     }
   }
 

@@ -78,7 +78,13 @@ public final class OutboxRows {
               context -> {
                 Table table = table(context);
                 OutboxRead read =
-                    new OutboxRead(context, synced, table, filter, source.generation().number(), 0);
+                    new OutboxRead(
+                        context,
+                        synced,
+                        table,
+                        filter,
+                        source.generation().offset(synced.identity),
+                        0);
                 for (KeyRange keys : keys(context, table, times)) {
                   scan(context, read, keys, action);
                 }
@@ -94,9 +100,8 @@ public final class OutboxRows {
     }
     byte[] prefix = context.view().series(table.space()).rowPrefix;
     return times.stream()
-        .map(
-            range ->
-                new Span(SeriesKey.start(range.from()), SeriesKey.end(range.to()), 0, 0, false))
+        .map(range ->
+            new Span(SeriesKey.start(range.from()), SeriesKey.end(range.to()), 0, 0, false))
         .map(span -> span.keys(prefix))
         .toList();
   }

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage.outbox;
 
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.Backlog;
 import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.RowWatcher;
 import dev.varve.sql.storage.SpaceState;
@@ -27,8 +28,19 @@ public final class Outboxes implements Feature {
   }
 
   @Override
+  public @Nullable Backlog backlog(SqlStore store, Table table) {
+    SyncedTable synced = SyncedTable.find(store, table.id());
+    return synced == null ? null : new UnsentRows(synced, table);
+  }
+
+  @Override
   public void replacing(StatementContext context, Table table, SpaceState next) {
     ChangeCapture.replacing(context, table, next);
+  }
+
+  @Override
+  public void filled(StatementContext context, Table target, Table source) {
+    Lineage.filled(context, target, source);
   }
 
   @Override
@@ -38,7 +50,8 @@ public final class Outboxes implements Feature {
       return;
     }
     SqlStore store = commit.transaction().store();
-    SyncName.followChanges(store, commit.batch(), commit.changes(), commit.lastId());
+    SyncName.followChanges(store, commit.batch(), commit.changes());
+    Lineage.followChanges(store, commit.batch(), commit.changes());
     SyncedTable.followChanges(store, commit.batch(), commit.changes(), commit.staged());
   }
 }

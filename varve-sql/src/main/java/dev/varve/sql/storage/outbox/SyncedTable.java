@@ -48,6 +48,7 @@ public final class SyncedTable {
   static final byte RUN = 5;
   static final byte FIXED_ID = 6;
   static final byte FIRST_TIME = 7;
+  static final byte DELETIONS = 8;
 
   /// The least and the greatest of some times.
   static final class Times {
@@ -203,6 +204,9 @@ public final class SyncedTable {
         KeyRange keys = KeyRange.of(prefix, Keys.concat(prefix, new byte[] {RUN}));
         batch.deleteRange(store.keyspace(TableEngine.DEFAULT), keys);
         deleteStaged(store, batch, table, keys, decision);
+        batch.deleteRange(
+            store.keyspace(TableEngine.DEFAULT),
+            KeyRange.prefix(Keys.concat(prefix, new byte[] {DELETIONS})));
       } else if (wasSynced && !RowIdentity.isSame(table, (Table) after.definition())) {
         throw keyChanged(table);
       }

@@ -20,6 +20,7 @@ public record SeriesKey(long time, long id) {
   public static final int CLOCK = 5;
   public static final int COVERAGE = 15;
   public static final int PART = 16;
+  public static final int BACKFILLS = 17;
   public static final Comparator<SeriesKey> ORDER =
       (a, b) -> a.time != b.time ? Long.compare(a.time, b.time) : Long.compare(a.id, b.id);
   private static final int BYTES = 2 * Long.BYTES;

@@ -2,12 +2,10 @@ package dev.varve.sql.storage.series;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.Cursor;
+import dev.varve.kv.DiskSpace;
 import dev.varve.kv.Durability;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Keyspace;
-import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -16,22 +14,15 @@ import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
-import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.ZoneLags;
 import dev.varve.sql.storage.column.SeriesView;
-import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
-import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
-import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.time.SeriesTimes;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -41,34 +32,41 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.LongStream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Deletes rows of time series: by their time for `TTL`, and in order of arrival for `max_size`. It
-/// uses ordinary transactions, so indexes, snapshots and recovery need no special case.
+/// Deletes rows of time series: by their time for `TTL`, and in an [EvictionOrder] for `max_size`.
+/// [Eviction] decides which rows are spared. It uses ordinary transactions, so indexes, snapshots
+/// and recovery need no special case.
 ///
 /// Where commits do not wait for a sync, eviction is *paced*: a commit deletes only what exceeds
 /// the limit, and the timer frees the headroom in short transactions.
 ///
 /// @threads safe
 final class Retention {
-  private static final int CHUNK_ROWS = 16_384;
 
   /// A table over its limit frees this fraction more, so that not every commit has to delete.
   private static final int HEADROOM_SHARE = 16;
 
-  /// A paced transaction stops collecting deletes after this time.
-  private static final long PACED_NANOS = 2_000_000;
+  /// With less available space than this and than a quarter of its reserve, the disk counts as
+  /// full.
+  private static final long SHORT_BYTES = 64 << 20;
 
   /// A commit scans a table of up to this size itself.
   private static final long SHORT_SCAN_BYTES = 4 << 20;
 
   private final SqlStore store;
+  private final Expiry expiry;
+  private final Arrivals arrivals;
   private final EvictedSpace evicted;
-  private final Map<Space, ArrivalOrder> orders = new HashMap<>();
+  private final Map<Space, EvictionOrder> orders = new HashMap<>();
   private final Set<Space> awaitingScan = new HashSet<>();
   private final Map<Space, Long> sizesSeen = new HashMap<>();
-  private final Map<Space, ExpiryClock> announced = new HashMap<>();
+  private final Map<Space, Set<Cause>> announced = new HashMap<>();
+
+  /// The key from which the timer looks for expired rows after those that the base lacks.
+  private final Map<Space, byte[]> searchFrom = new HashMap<>();
+
   private final Map<Space, List<PinAccess.Range>> spared = new HashMap<>();
   private final Set<Space> overPinned = new HashSet<>();
   private Map<Space, Long> shares = Map.of();
@@ -76,8 +74,17 @@ final class Retention {
   private String lastFailure = "";
   private volatile boolean closed;
 
-  Retention(SqlStore store) {
+  /// A reason for a warning, which is logged once for each table.
+  private enum Cause {
+    HELD,
+    UNSENT,
+    BACKFILL
+  }
+
+  Retention(SqlStore store, Expiry expiry, Arrivals arrivals) {
     this.store = store;
+    this.expiry = expiry;
+    this.arrivals = arrivals;
     this.evicted = new EvictedSpace(store);
   }
 
@@ -114,7 +121,8 @@ final class Retention {
     if (closed || store.isReadOnly()) {
       return false;
     }
-    for (Map<Space, ?> each : List.<Map<Space, ?>>of(orders, sizesSeen, announced, spared)) {
+    for (Map<Space, ?> each :
+        List.<Map<Space, ?>>of(orders, sizesSeen, announced, searchFrom, spared)) {
       each.keySet().removeIf(space -> store.find(space) == null);
     }
     try {
@@ -150,7 +158,7 @@ final class Retention {
         if (!view.staged.containsKey(table.space())
             && needsOrder(table.space(), series.size(), maxBytes)) {
           List<PinAccess.Range> pins = Pins.committed(store, table.id());
-          ArrivalOrder order = new ArrivalOrder(series);
+          EvictionOrder order = scan(table, series);
           synchronized (this) {
             orders.put(table.space(), order);
             spared.put(table.space(), pins);
@@ -164,9 +172,16 @@ final class Retention {
     }
   }
 
+  private EvictionOrder scan(Table table, SeriesView view) {
+    Backfills backfills = Backfills.read(view.stored, table);
+    EvictionOrder order = new EvictionOrder(view, backfills, store.backlog(table)::contains);
+    arrivals.watch(table).scanned(backfills);
+    return order;
+  }
+
   private synchronized boolean needsOrder(Space space, long size, long maxBytes) {
     Long before = sizesSeen.put(space, size);
-    ArrivalOrder order = orders.get(space);
+    EvictionOrder order = orders.get(space);
     if (awaitingScan.remove(space)) {
       return order == null || order.isExhausted();
     }
@@ -184,9 +199,15 @@ final class Retention {
     try {
       long horizon =
           SeriesTimes.fromMicros(
-              RollUps.of(store).coarsen(table, checkedHorizon(table)), table.timeType());
+              RollUps.of(store).coarsen(table, expiry.horizon(table)), table.timeType());
       SeriesView latest =
           new SeriesView(store.columns, table.space(), store.latest(table.space()), false);
+      // Freed space shows late, so one check takes only a share of the unsent rows.
+      AtomicLong forSpace =
+          new AtomicLong(
+              onTimer && horizon != Long.MIN_VALUE && isDiskFull()
+                  ? 1 + store.open(table.space()).rows / HEADROOM_SHARE
+                  : 0);
       for (boolean more = !isWithinSize(table, latest);
           more && !closed;
           more = more && letCommitsPass(onTimer)) {
@@ -195,6 +216,7 @@ final class Retention {
           transaction.waits = false;
           transaction.purpose(SqlTransaction.Purpose.EVICT);
           AtomicInteger attempts = new AtomicInteger();
+
           more =
               transaction.run(
                   0,
@@ -203,7 +225,7 @@ final class Retention {
                           .retiring(
                               context,
                               table,
-                              () -> attempt(context, table, horizon, attempts, onTimer)));
+                              () -> attempt(context, table, horizon, attempts, onTimer, forSpace)));
           long before = transaction.hasWrites() ? latest.size() : 0;
           transaction.commit();
           if (before > 0) {
@@ -217,10 +239,15 @@ final class Retention {
     }
   }
 
+  private boolean isDiskFull() {
+    DiskSpace disk = store.storage.store().diskSpace();
+    return disk.availableBytes() < Math.min(SHORT_BYTES, disk.reserveBytes() / 4);
+  }
+
   /// Releases the monitor between two paced transactions. Returns false if interrupted.
   private synchronized boolean letCommitsPass(boolean onTimer) {
     try {
-      long end = System.nanoTime() + PACED_NANOS;
+      long end = System.nanoTime() + Eviction.PACED_NANOS;
       while (onTimer && isPaced() && System.nanoTime() < end) {
         wait(1);
       }
@@ -236,7 +263,12 @@ final class Retention {
       Table table,
       long horizon,
       AtomicInteger attempts,
-      boolean onTimer) {
+      boolean onTimer,
+      AtomicLong forSpace) {
+    if (context.schema().findTable(table.id()) != table) {
+      // The commit that changed the table checks it again.
+      return false;
+    }
     if (attempts.getAndIncrement() > 0) {
       // The summary has noted deletes that were undone.
       orders.remove(table.space());
@@ -249,8 +281,13 @@ final class Retention {
       // The summary leaves out the rows that were pinned.
       orders.remove(table.space());
     }
-    Chunk chunk = new Chunk(context, table, kept, isPaced());
-    boolean more = deleteChunk(context, table, horizon - lag, chunk, onTimer);
+    Eviction chunk = new Eviction(context, table, kept, isPaced());
+    if (horizon != Long.MIN_VALUE) {
+      List<PinAccess.Range> held = expiry.held(table, lag);
+      announceHeld(context, table, held, horizon - lag);
+      expire(context, table, horizon - lag, held, chunk, onTimer, forSpace);
+    }
+    boolean more = shrink(context, table, chunk, onTimer);
     if (chunk.deleted > 0 && !new Pins(context).hold(table).equals(pins)) {
       throw context.transaction().conflict();
     }
@@ -297,7 +334,7 @@ final class Retention {
 
   /// The caller's own commit has succeeded, so a failure is logged and the timer tries again.
   private void report(Table table, RuntimeException failure) {
-    if (!isBusy(failure) && !lastFailure.equals(failure.toString())) {
+    if (!Eviction.isBusy(failure) && !lastFailure.equals(failure.toString())) {
       lastFailure = failure.toString();
       System.getLogger(Retention.class.getName())
           .log(
@@ -307,83 +344,78 @@ final class Retention {
     }
   }
 
-  /// Returns the time before which the table's rows may be deleted, and reports a clock jump.
-  private long checkedHorizon(Table table) {
-    TimeSeries series = requireNonNull(table.series());
-    if (series.ttlSeconds() == 0) {
-      return Long.MIN_VALUE;
+  private void warnOnce(Table table, Cause cause, String message) {
+    if (announced.computeIfAbsent(table.space(), _ -> new HashSet<>()).add(cause)) {
+      System.getLogger(Retention.class.getName())
+          .log(System.Logger.Level.WARNING, message.formatted(Names.quote(table.name())));
     }
-    long now = System.currentTimeMillis();
-    Keyspace keyspace = store.keyspace(table.space().engine());
-    byte[] key = ExpiryClock.key(table);
-    byte[] stored = keyspace.get(key);
-    // Without a record, the newest row shows how far the clock had got.
-    ExpiryClock known =
-        stored != null
-            ? ExpiryClock.decode(stored)
-            : ExpiryClock.at(Math.min(now, Math.floorDiv(endTime(table, true), 1000)));
-    ExpiryClock clock = known.advance(now, series);
-    if ((stored == null || !clock.equals(known))
-        && !store.commitFor(table, new WriteBatch().put(keyspace, key, clock.encode()))) {
-      return Long.MIN_VALUE;
-    }
-    if (clock.time(now) < now
-        && !clock.equals(announced.get(table.space()))
-        && endTime(table, false) < series.horizon(now)) {
-      announced.put(table.space(), clock);
-      announce(table, clock);
-    }
-    return series.horizon(clock.time(now));
   }
 
-  /// Returns the microseconds of the newest or oldest row, or [Long#MAX_VALUE] if there is none.
-  private long endTime(Table table, boolean newest) {
-    ReadView view = store.view();
-    try {
-      LongStream.Builder ends = LongStream.builder();
-      for (KeyRange band : Bands.split(table.space(), Keys.all(table.space()))) {
-        try (Entries rows = view.entries(table.space(), band, newest)) {
-          if (rows.next()) {
-            ends.add(SeriesTimes.toMicros(SeriesKey.of(rows.key()).time(), table.timeType()));
-          }
+  private void announceHeld(
+      StatementContext context, Table table, List<PinAccess.Range> held, long horizon) {
+    if (held.isEmpty()) {
+      announced.getOrDefault(table.space(), new HashSet<>()).remove(Cause.HELD);
+    }
+    for (PinAccess.Range range : held) {
+      if (range.from() < horizon
+          && hasRow(context, table, range.from(), Math.min(range.to(), horizon - 1))) {
+        warnOnce(
+            table,
+            Cause.HELD,
+            "the clock has moved, or an old dump was loaded, so expired rows of %s stay for up to"
+                + " one more TTL. If the clock is wrong, correct it; to delete them now, set the"
+                + " table's ttl again with ALTER TABLE");
+      }
+    }
+  }
+
+  private static boolean hasRow(StatementContext context, Table table, long first, long last) {
+    for (SeriesView band : context.view().series(table.space()).bands()) {
+      KeyRange keys =
+          KeyRange.closed(
+              SeriesKey.start(first).bytes(band.rowPrefix),
+              SeriesKey.end(last).bytes(band.rowPrefix));
+      try (Entries rows = context.entries(table.space(), keys, false)) {
+        if (rows.next()) {
+          return true;
         }
       }
-      return (newest ? ends.build().max() : ends.build().min()).orElse(Long.MAX_VALUE);
-    } finally {
-      view.release();
+    }
+    return false;
+  }
+
+  /// Deletes rows that have expired.
+  private void expire(
+      StatementContext context,
+      Table table,
+      long horizon,
+      List<PinAccess.Range> held,
+      Eviction chunk,
+      boolean onTimer,
+      AtomicLong forSpace) {
+    for (SeriesView band : context.view().series(table.space()).bands()) {
+      KeyRange expired =
+          KeyRange.closed(band.rowPrefix, SeriesKey.start(horizon).bytes(band.rowPrefix));
+      byte[] stop = chunk.expire(expired, held, forSpace);
+      if (stop != null && onTimer) {
+        // A long backlog is not read every second, but searched a piece at a time.
+        byte[] from = searchFrom.getOrDefault(table.space(), stop);
+        byte[] next = chunk.expire(expired.intersect(KeyRange.greaterThan(from)), held, forSpace);
+        searchFrom.compute(table.space(), (_, _) -> chunk.full ? from : next);
+      }
+    }
+    if (chunk.sparedUnsent) {
+      warnOnce(
+          table,
+          Cause.UNSENT,
+          "expired rows of %s stay until the base has them; if the table is no longer synced, run"
+              + " varve sync --forget");
     }
   }
 
-  private static void announce(Table table, ExpiryClock clock) {
-    long end = clock.jumped() + ExpiryClock.delayMillis(requireNonNull(table.series()));
-    System.getLogger(Retention.class.getName())
-        .log(
-            System.Logger.Level.WARNING,
-            "the clock has moved from "
-                + Instant.ofEpochMilli(clock.trusted())
-                + " to "
-                + Instant.ofEpochMilli(clock.jumped())
-                + ", which expires rows of "
-                + Names.quote(table.name())
-                + ". They are kept until "
-                + Instant.ofEpochMilli(end)
-                + ". If the clock is wrong, correct it; to delete them now, set the table's ttl"
-                + " again with ALTER TABLE");
-  }
-
-  /// Deletes rows that have expired, or else rows over the size limit. Returns whether more may be
-  /// due.
-  private boolean deleteChunk(
-      StatementContext context, Table table, long horizon, Chunk chunk, boolean onTimer) {
-    if (context.schema().findTable(table.id()) != table) {
-      // The commit that changed the table checks it again.
-      return false;
-    }
+  /// Deletes rows over the size limit, unless some have expired. Returns whether more may be due.
+  private boolean shrink(StatementContext context, Table table, Eviction chunk, boolean onTimer) {
     SeriesView view = context.view().series(table.space());
-    for (SeriesView band : view.bands()) {
-      byte[] expired = new SeriesKey(horizon, 0).bytes(band.rowPrefix);
-      long _ = chunk.delete(KeyRange.closed(band.rowPrefix, expired), Long.MAX_VALUE);
-    }
     // The stored size and segments lack what a staged commit has yet to add and delete.
     boolean staged = context.view().staged.containsKey(table.space());
     long maxBytes = staged ? 0 : limit(table, view, chunk.pins);
@@ -391,9 +423,9 @@ final class Retention {
     if (chunk.deleted > 0) {
       return chunk.full || over;
     }
-    ArrivalOrder order = orders.get(table.space());
+    EvictionOrder order = orders.get(table.space());
     if (order != null && maxBytes > 0 && (over || onTimer || !isPaced())) {
-      evict(order, chunk);
+      var _ = chunk.evict(order, order.cut());
     }
     // Rows that the summary knows may be gone, so only a new one can show that nothing is left.
     for (boolean fresh = false; over && chunk.deleted == 0; ) {
@@ -405,17 +437,25 @@ final class Retention {
           awaitingScan.add(table.space());
           break;
         }
-        order = new ArrivalOrder(view);
+        order = scan(table, view);
         orders.put(table.space(), order);
         fresh = true;
       }
-      long chosenBefore = order.chosenThrough();
-      order.choose(view.size() - maxBytes + maxBytes / HEADROOM_SHARE);
-      evict(order, chunk);
-      if (chunk.greatestLockedId > chosenBefore && chunk.deleted == 0) {
+      EvictionOrder.Cut before = order.cut();
+      order.choose(view.size() - maxBytes, view.size() - maxBytes + maxBytes / HEADROOM_SHARE);
+      if (!fresh && arrivals.watch(table).oldestUnscanned() < order.cut().newest()) {
+        orders.remove(table.space());
+        order = null;
+      } else if (chunk.evict(order, before) && chunk.deleted == 0) {
         // Otherwise each check during a long lock would add to what goes when the lock ends.
         order.unchoose();
         break;
+      } else if (order.dropsLateArrivals()) {
+        warnOnce(
+            table,
+            Cause.BACKFILL,
+            "%s is full, and its max_size deletes rows that were loaded after newer ones; to keep"
+                + " them, raise max_size or load them into another table");
       }
     }
     return chunk.deleted > 0;
@@ -424,108 +464,6 @@ final class Retention {
   /// Returns whether a table may stay over its limit until the timer has scanned it.
   private static boolean mayWaitForScan(long size, long maxBytes) {
     return size > SHORT_SCAN_BYTES && size - maxBytes < maxBytes / HEADROOM_SHARE;
-  }
-
-  private static void evict(ArrivalOrder order, Chunk chunk) {
-    for (ArrivalOrder.Part part : order.chosenParts()) {
-      long leastLeft = chunk.delete(part.keys, order.chosenThrough());
-      if (chunk.full) {
-        return;
-      }
-      part.leastId = leastLeft;
-    }
-  }
-
-  /// The deletes of one transaction.
-  private static final class Chunk {
-    private final StatementContext context;
-    private final Table table;
-    final List<PinAccess.Range> pins;
-    private final boolean paced;
-    private long firstNanos;
-    private @Nullable SeriesKey last;
-    int deleted;
-    boolean full;
-    long greatestLockedId;
-
-    Chunk(StatementContext context, Table table, List<PinAccess.Range> pins, boolean paced) {
-      this.pins = pins;
-      this.context = context;
-      this.table = table;
-      this.paced = paced;
-    }
-
-    /// Returns whether the time is up. The chunk still finishes its segment, because a part of one
-    /// would be written again.
-    private boolean isOverdue(byte[] key) {
-      SeriesKey row = SeriesKey.of(key);
-      if (deleted == 1) {
-        firstNanos = System.nanoTime();
-      }
-      if (last == null && System.nanoTime() - firstNanos > PACED_NANOS) {
-        SeriesView view = context.view().series(table.space()).bandOf(key);
-        try (Cursor segments = view.segments()) {
-          last =
-              segments.seek(row.bytes(view.segmentPrefix))
-                  ? SeriesKey.of(segments.borrowKey())
-                  : row;
-        }
-      }
-      return last != null && row.time() >= last.time();
-    }
-
-    /// Deletes the unpinned rows of a range up to an id, and returns the least id of those that it
-    /// leaves there.
-    long delete(KeyRange keys, long throughId) {
-      long leastLeft = Long.MAX_VALUE;
-      for (KeyRange part :
-          Pins.outside(pins, context.view().series(table.space()).rowPrefix, keys)) {
-        leastLeft = Math.min(leastLeft, deleteAll(part, throughId));
-      }
-      return leastLeft;
-    }
-
-    private long deleteAll(KeyRange keys, long throughId) {
-      long leastLeft = Long.MAX_VALUE;
-      try (Entries rows = context.entries(table.space(), keys, false)) {
-        while (!full && rows.next()) {
-          byte[] key = rows.key();
-          long id = SeriesKey.of(key).id();
-          if (id <= throughId && Retention.delete(TableWriter.of(context, table), key)) {
-            full =
-                ++deleted == CHUNK_ROWS
-                    || context.transaction().isLarge()
-                    || (paced && isOverdue(key));
-          } else {
-            greatestLockedId = Math.max(greatestLockedId, id <= throughId ? id : 0);
-            leastLeft = Math.min(leastLeft, id);
-          }
-        }
-      }
-      return leastLeft;
-    }
-  }
-
-  /// Leaves a row that another transaction has locked, or is copying, for a later check.
-  private static boolean delete(TableWriter writer, byte[] key) {
-    for (int mask : SpaceState.of(writer.rows.writes).copiedBands) {
-      if (Bands.has(mask, Bands.ofKey(writer.table.space(), key))) {
-        return false;
-      }
-    }
-    try {
-      writer.lock(key);
-    } catch (SqlException e) {
-      if (isBusy(e)) {
-        return false;
-      }
-      throw e;
-    }
-    return writer.delete(key);
-  }
-
-  private static boolean isBusy(RuntimeException failure) {
-    return failure instanceof SqlException e && e.state() == SqlState.LOCK_NOT_AVAILABLE;
   }
 
   /// Waits for a running chunk.

@@ -1,17 +1,22 @@
 package dev.varve.sql.storage.series;
 
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.Feature;
 import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.storage.StatementContext;
 
 /// Keeps a store's time series within their limits, and their roll-ups and summaries current.
 public final class SeriesUpkeep implements Feature {
-  private final SqlStore store;
+
+  private final Expiry expiry;
+  private final Arrivals arrivals;
   private final Retention retention;
   final RollUps rollUps;
 
   private SeriesUpkeep(SqlStore store) {
-    this.store = store;
-    retention = new Retention(store);
+    expiry = new Expiry(store);
+    arrivals = new Arrivals(store);
+    retention = new Retention(store, expiry, arrivals);
     rollUps = new RollUps(store, retention);
   }
 
@@ -27,7 +32,13 @@ public final class SeriesUpkeep implements Feature {
     if (!commit.transaction().tables().seriesChanges().isEmpty()) {
       LatestRows.committing(commit.transaction());
     }
-    ExpiryClock.carryOver(store, commit.batch(), commit.changes());
+    expiry.committing(commit);
+    arrivals.committing(commit);
+  }
+
+  @Override
+  public void writingExpired(StatementContext context, Table table, long time) {
+    expiry.admit(context, table, time);
   }
 
   @Override

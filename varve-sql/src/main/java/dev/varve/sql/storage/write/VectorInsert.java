@@ -158,12 +158,12 @@ public final class VectorInsert {
     return appended;
   }
 
-  /// Such a time may have been an integer, which [RowRules] rejects. Appended times are in order.
+  /// [RowRules] may reject such a row. Appended times are in order.
   private boolean startsExpired(ColumnVector[] columns) {
     int time = rows.rules.expiringColumn;
     return time >= 0
         && SeriesTimes.toMicros(columns[time].longs[0], table.timeType())
-            < requireNonNull(table.series()).horizon(System.currentTimeMillis());
+            < requireNonNull(table.series()).horizon(context.transaction().store().clock.millis());
   }
 
   /// Sends each shard its rows. Returns false if this one has some, whose errors must name their

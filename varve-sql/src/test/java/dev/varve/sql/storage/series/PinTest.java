@@ -107,9 +107,11 @@ class PinTest {
     rows("SET TIME ZONE 'Asia/Tokyo'");
     rows("CREATE TABLE t (ts TIMESTAMP, n INT) TIMESERIES(ts) TTL 1h");
     rows("SELECT pin_range('t', '2020-01-01 10:00', '2020-01-01 10:02')");
+    rows("ALTER TABLE t SET (ttl = none)");
     rows(
         "INSERT INTO t SELECT TIMESTAMP '2020-01-01 09:58' + g * INTERVAL '1 minute', g"
             + " FROM generate_series(0, 6) g");
+    rows("ALTER TABLE t SET (ttl = '1 hour', confirm)");
     assertEquals(List.of(List.of(2L), List.of(3L), List.of(4L)), rows("SELECT n FROM t"));
   }
 
