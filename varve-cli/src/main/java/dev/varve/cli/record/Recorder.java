@@ -14,7 +14,6 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,7 @@ public final class Recorder implements AutoCloseable {
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 5_000;
   private static final int MEMORY_ATTEMPTS = 5;
+  private static final long DISK_CHECK_NANOS = 200_000_000;
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
   /// The numbers of messages. Each that was `received` is soon stored or dropped, also if it is
@@ -46,6 +46,7 @@ public final class Recorder implements AutoCloseable {
 
   private final Subscription subscription;
   private final Tally tally = new Tally();
+  private final DiskWatch disk;
   private final Inbox inbox;
   private final Readings readings;
   private final Database database;
@@ -62,10 +63,10 @@ public final class Recorder implements AutoCloseable {
   private volatile @Nullable Throwable failure;
 
   /// Creates the tables whose names are known, so that a sync can open them. Does not connect.
-  ///
-  /// @param directory the store's, or null if it is in memory
-  public Recorder(Store store, @Nullable Path directory, Subscription subscription) {
+
+  public Recorder(Store store, Subscription subscription) {
     this.subscription = subscription;
+    disk = new DiskWatch(requireNonNullElse(subscription.maxSize(), 0L) > 0);
     inbox =
         new Inbox(
             Runtime.getRuntime().maxMemory(),
@@ -75,7 +76,7 @@ public final class Recorder implements AutoCloseable {
 
     database = Database.on(store);
     try {
-      session = ToolSession.open(database);
+      session = ToolSession.openLive(database);
       tables = new TopicTables(session, subscription);
       sparkplug = new SparkplugNodes(tables::lastPayload);
       readings = new Readings(subscription.timeField(), inbox.rowBytesMax, sparkplug, tally);
@@ -88,7 +89,7 @@ public final class Recorder implements AutoCloseable {
       }
       source =
           subscription.isMqtt()
-              ? new MqttSource(subscription, store, directory, inbox)
+              ? new MqttSource(subscription, store, inbox)
               : new BridgeSource(subscription, inbox, tally);
     } catch (RuntimeException e) {
       database.close();
@@ -101,14 +102,13 @@ public final class Recorder implements AutoCloseable {
         .daemon()
         .name(name)
         .uncaughtExceptionHandler((_, e) -> failure = e)
-        .unstarted(
-            () -> {
-              try {
-                task.run();
-              } catch (InterruptedException _) {
-                // The recorder is closing.
-              }
-            });
+        .unstarted(() -> {
+          try {
+            task.run();
+          } catch (InterruptedException _) {
+            // The recorder is closing.
+          }
+        });
   }
 
   private interface Task {
@@ -186,6 +186,7 @@ public final class Recorder implements AutoCloseable {
   }
 
   private void write() throws InterruptedException {
+    long checked = System.nanoTime() - DISK_CHECK_NANOS;
     while (!inbox.isFinished()) {
       List<Message> batch = inbox.take();
       if (!batch.isEmpty()) {
@@ -194,6 +195,13 @@ public final class Recorder implements AutoCloseable {
         sparkplug.trim();
       }
       tally.report();
+      if (!batch.isEmpty() && System.nanoTime() - checked >= DISK_CHECK_NANOS) {
+        checked = System.nanoTime();
+        String warning = disk.check(database.store().diskSpace(), checked);
+        if (warning != null) {
+          Tally.warn(warning);
+        }
+      }
     }
   }
 

@@ -2,6 +2,7 @@ package dev.varve.cli.record;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.kv.ByteSize;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time
 final class TopicTables {
-  private static final long DEFAULT_MAX_SIZE = 1L << 30;
+
   private static final int CACHED_MAX = 4096;
 
   private final Session session;
@@ -38,7 +39,7 @@ final class TopicTables {
 
   /// Returns the options of new tables, as SQL.
   String options() {
-    long size = requireNonNullElse(subscription.maxSize(), DEFAULT_MAX_SIZE);
+    long size = requireNonNullElse(subscription.maxSize(), 0L);
     return "max_size = '"
         + (size == 0 ? "none" : size)
         + "', size_group = "
@@ -88,17 +89,24 @@ final class TopicTables {
     }
   }
 
-  /// Applies a cap that the user has given to an existing time series, once.
+  /// Applies a cap that the user has given to an existing time series, or else reports the one that
+  /// it has, once.
   void cap(String name) {
-    Long size = subscription.maxSize();
-    Table table = size == null || capped.contains(name) ? null : session.schema().findTable(name);
-    if (size != null && table != null && table.series() != null) {
-      if (table.series().maxBytes() != size
-          || !Objects.equals(table.series().sizeGroup(), group())) {
-        session.execute("ALTER TABLE " + Names.quote(name) + " SET (" + options() + ")").close();
-      }
-      capped.add(name);
+    Table table = capped.contains(name) ? null : session.schema().findTable(name);
+    if (table == null || table.series() == null) {
+      return;
     }
+    Long size = subscription.maxSize();
+    long old = table.series().maxBytes();
+    if (size == null && old > 0) {
+      Tally.warn(
+          "table %s deletes its oldest rows beyond %s; --max-size none removes that cap"
+              .formatted(Names.quote(name), new ByteSize(old)));
+    } else if (size != null
+        && (old != size || !Objects.equals(table.series().sizeGroup(), group()))) {
+      session.execute("ALTER TABLE " + Names.quote(name) + " SET (" + options() + ")").close();
+    }
+    capped.add(name);
   }
 
   /// Returns the last payload of a topic that was stored as bytes, or null.

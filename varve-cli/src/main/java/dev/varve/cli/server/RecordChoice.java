@@ -36,8 +36,7 @@ final class RecordChoice {
   @Option(
       names = "--max-size",
       paramLabel = "SIZE",
-      description =
-          "Delete a table's oldest rows beyond this size, or 'none'. Default: 1GiB for new tables.")
+      description = "Delete a table's oldest rows beyond this size, or 'none'. Default: no limit.")
   private @Nullable String maxSize;
 
   @Option(

@@ -64,8 +64,7 @@ final class ServeCommand implements Callable<Integer> {
     Recorder recorder;
     try (Store store = open(directory, config);
         VarveServer server = VarveServer.start(store, config);
-        Recorder recording =
-            subscription == null ? null : new Recorder(store, directory, subscription);
+        Recorder recording = subscription == null ? null : new Recorder(store, subscription);
         Database tables = toBase == null ? null : Database.on(store);
         Sync sending = toBase == null || tables == null ? null : toBase.open(tables)) {
       if (sending != null) {
