@@ -405,7 +405,10 @@ final class SubscriptionTest {
   @Test
   @Tag("slow")
   void a_plain_copy_leaves_the_slot_alone_and_a_moved_store_goes_on(@TempDir Path root)
-      throws IOException {
+      throws IOException, InterruptedException {
+    Files.createDirectory(root.resolve("original"));
+    // A file system shows that it knows the time of creation only after a later change.
+    Thread.sleep(50);
     reopen(root.resolve("original"));
     both("CREATE TABLE t (id int)");
     subscribe();

@@ -21,11 +21,13 @@ public record Place(String fileKey, String path, String created) {
     return fileKey + "\n" + path + "\0" + created;
   }
 
-  /// Returns whether this is the same directory, though perhaps moved or mounted again. A move
-  /// keeps the file key, and some file systems change that when they are mounted.
-  public boolean isSame(Place other) {
-    return (created.isEmpty() || other.created.isEmpty())
-        ? (fileKey.equals(other.fileKey) || path.equals(other.path))
-        : created.equals(other.created);
+  /// Returns whether a later place is the same directory, though perhaps moved or mounted again. A
+  /// move keeps the file key, and some file systems change that when they are mounted.
+  public boolean isSame(Place later) {
+    if (created.isEmpty()) {
+      return fileKey.equals(later.fileKey) || path.equals(later.path);
+    }
+    // The time is also unknown if the directory has not changed since its creation.
+    return later.created.isEmpty() ? fileKey.equals(later.fileKey) : created.equals(later.created);
   }
 }

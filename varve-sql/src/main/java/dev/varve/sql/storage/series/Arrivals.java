@@ -134,7 +134,8 @@ final class Arrivals {
     } else if (change.after().definition() instanceof Table table
         && !table.space().equals(old.space())) {
       byte[] record = keyspace(old).get(Backfills.key(old.space()));
-      if (record != null) {
+      // TRUNCATE can start the ids again.
+      if (record != null && store.open(table.space()).lastRowId.get() > 0) {
         commit.batch().put(keyspace(table), Backfills.key(table.space()), record);
       }
     }

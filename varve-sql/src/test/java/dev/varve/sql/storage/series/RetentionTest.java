@@ -219,6 +219,24 @@ class RetentionTest {
   }
 
   @Test
+  void backfill_does_not_shrink_another_table_of_its_group() {
+    opened(session -> {
+      run(session, CAPPED + " WITH (size_group = g)");
+      record(session, 0, 80);
+      run(session, "ALTER TABLE t RENAME TO camera");
+      run(session, CAPPED + " WITH (size_group = g)");
+      record(session, 0, 5);
+      for (int i = 0; i < 6; i++) {
+        add(session, real - 365 * DAY + i * HOUR, 15);
+        enforce(session);
+        assertEquals("80", run(session, "SELECT count(*) FROM camera"));
+        assertEquals(5, count(session, "n <= 85"));
+        assertTrue(count(session, "true") <= 25);
+      }
+    });
+  }
+
+  @Test
   void backfill_displaces_the_rows_that_are_older() {
     opened(session -> {
       run(session, CAPPED);
