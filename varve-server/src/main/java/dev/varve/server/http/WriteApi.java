@@ -29,6 +29,8 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.json.JsonMapper;
@@ -39,6 +41,9 @@ final class WriteApi {
 
   /// The release of InfluxDB that has both older APIs. Clients check for it.
   private static final String VERSION = "1.8.10";
+
+  /// The retention policy to which InfluxDB sends a write that names none.
+  private static final String DEFAULT_POLICY = "autogen";
 
   private static final int BODY_BYTES_MAX = 32 << 20;
   private static final long TABLE_BYTES_MIN = 1 << 20;
@@ -193,12 +198,19 @@ final class WriteApi {
           headers,
           new byte[0]);
     }
-    String database = parameter(request, request.path().equals("/api/v2/write") ? "bucket" : "db");
+    // A bucket is named `database/policy`.
+    String[] bucket =
+        parameter(request, request.path().equals("/api/v2/write") ? "bucket" : "db").split("/", 2);
+    String policy =
+        Stream.of(bucket.length > 1 ? bucket[1] : "", parameter(request, "rp"))
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining("/"));
     String precision = parameter(request, "precision");
     String query =
-        "db=%s&precision=%s&encoding=%s&whole=%s"
+        "db=%s&rp=%s&precision=%s&encoding=%s&whole=%s"
             .formatted(
-                URLEncoder.encode(database.split("/", -1)[0], UTF_8),
+                URLEncoder.encode(bucket[0], UTF_8),
+                URLEncoder.encode(policy.equals(DEFAULT_POLICY) ? "" : policy, UTF_8),
                 URLEncoder.encode(third && precision.isEmpty() ? "auto" : precision, UTF_8),
                 URLEncoder.encode(request.header("Content-Encoding"), UTF_8),
                 third && parameter(request, "accept_partial").equalsIgnoreCase("false"));
@@ -238,7 +250,7 @@ final class WriteApi {
       SeriesWriter.Outcome outcome =
           lines.invalid() > 0
               ? new SeriesWriter.Outcome(0, valid, null)
-              : store(peer, user, parameter(request, "db"), whole, lines);
+              : store(peer, user, request, whole, lines);
       long dropped = lines.invalid() + outcome.rejected();
       service.stats().writtenLines.add(outcome.written());
       service.stats().droppedLines.add(dropped);
@@ -261,14 +273,17 @@ final class WriteApi {
   }
 
   private SeriesWriter.Outcome store(
-      Peer peer, Identity user, String database, boolean whole, LineProtocol lines) {
+      Peer peer, Identity user, Request request, boolean whole, LineProtocol lines) {
+    String database = parameter(request, "db");
+    String policy = parameter(request, "rp");
     long setting = service.config().number(Setting.WRITE_MAX_SIZE);
     long maxSize = setting == 0 ? 0 : Math.max(TABLE_BYTES_MIN, setting);
     return run(
         peer,
         user,
         client ->
-            client.write(database.isEmpty() ? Parser.DATABASE : database, maxSize, whole, lines));
+            client.write(
+                database.isEmpty() ? Parser.DATABASE : database, policy, maxSize, whole, lines));
   }
 
   private <T> T run(Peer peer, Identity user, Function<SeriesClient, T> work) {

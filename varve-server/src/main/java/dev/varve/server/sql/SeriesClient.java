@@ -27,22 +27,24 @@ public final class SeriesClient implements AutoCloseable {
   ///
   /// @param database if there is none of this name, the main database is used, and the name becomes
   ///   a tag
+  /// @param policy the retention policy, which becomes a tag, or the empty string
   public SeriesWriter.Outcome write(
-      String database, long maxSize, boolean allOrNothing, Iterable<Reading> readings) {
+      String database,
+      String policy,
+      long maxSize,
+      boolean allOrNothing,
+      Iterable<Reading> readings) {
     try {
       open(database);
-      Iterable<Reading> tagged =
+      Iterable<Reading> inBucket =
           texts("SELECT current_database()").contains(database)
               ? readings
-              : () ->
-                  StreamSupport.stream(readings.spliterator(), false)
-                      .map(each -> each.withTag(Reading.BUCKET, database))
-                      .iterator();
+              : tagged(readings, Reading.BUCKET, database);
       SeriesWriter.Outcome outcome =
           new SeriesWriter(client.current(), maxSize, client::start)
               .onSchemaChange(sql -> principal.audit("admin", sql, "ok"))
               .allOrNothing(allOrNothing)
-              .write(tagged);
+              .write(policy.isEmpty() ? inBucket : tagged(inBucket, Reading.POLICY, policy));
       client.confirmReads();
       return outcome;
     } catch (SqlException e) {
@@ -51,6 +53,13 @@ public final class SeriesClient implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  private static Iterable<Reading> tagged(Iterable<Reading> readings, String tag, String value) {
+    return () ->
+        StreamSupport.stream(readings.spliterator(), false)
+            .map(each -> each.withTag(tag, value))
+            .iterator();
   }
 
   /// Returns the names of the databases.

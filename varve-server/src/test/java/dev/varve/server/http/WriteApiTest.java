@@ -186,6 +186,33 @@ class WriteApiTest {
   }
 
   @Test
+  void retention_policies_stay_apart() {
+    admin.sql("s", "CREATE DATABASE plant");
+    List<String> targets =
+        List.of(
+            "/write?db=%s",
+            "/write?db=%s&rp=raw",
+            "/write?db=%s&rp=hourly",
+            "/api/v2/write?bucket=%s/raw",
+            "/api/v2/write?bucket=%s/raw/old",
+            "/api/v3/write_lp?db=%s/daily",
+            "/write?db=%s&rp=autogen",
+            "/api/v2/write?bucket=%s/");
+    for (String database : List.of("unknown", "plant")) {
+      for (int i = 0; i < targets.size(); i++) {
+        String path = targets.get(i).formatted(database) + "&precision=s";
+        assertEquals(204, status(post(anonymous, path, "m,k=a v=" + i + " 1700000000")), path);
+      }
+      assertEquals(
+          "hourly 2, raw 3, raw/old 4, daily 5, 7",
+          admin.value(
+              "s",
+              (database.equals("plant") ? "USE plant; " : "")
+                  + "SELECT string_agg(concat_ws(' ', _rp, v), ', ' ORDER BY v) FROM m"));
+    }
+  }
+
+  @Test
   void concurrent_requests_extend_one_table() {
     List<CompletableFuture<HttpResponse<String>>> replies =
         IntStream.range(0, 12)

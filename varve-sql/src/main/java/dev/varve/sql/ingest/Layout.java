@@ -145,17 +145,16 @@ final class Layout {
                 : splits || origin != Origin.LINES ? time.truncatedTo(ChronoUnit.MICROS) : time);
     reading
         .fields()
-        .forEach(
-            (path, value) -> {
-              // A writer of a released or declared table may lack the right to add a column.
-              boolean skipped =
-                  path.equals(Reading.BUCKET)
-                      && !series.deduplicates()
-                      && !positions.containsKey(path);
-              if (!skipped && !(value instanceof Template)) {
-                var _ = place(row, path, value, reading.tags().contains(path));
-              }
-            });
+        .forEach((path, value) -> {
+          // A writer of a released or declared table may lack the right to add a column.
+          boolean skipped =
+              (path.equals(Reading.BUCKET) || path.equals(Reading.POLICY))
+                  && !series.deduplicates()
+                  && !positions.containsKey(path);
+          if (!skipped && !(value instanceof Template)) {
+            var _ = place(row, path, value, reading.tags().contains(path));
+          }
+        });
     if (splits) {
       var _ = place(row, Reading.NANOS, time.get(ChronoField.NANO_OF_SECOND) % 1000L, true);
     }

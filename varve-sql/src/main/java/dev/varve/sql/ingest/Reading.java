@@ -29,6 +29,9 @@ public record Reading(String table, Instant time, Map<String, Object> fields, Se
   /// The tag that keeps buckets apart within one database.
   public static final String BUCKET = "_bucket";
 
+  /// The tag that keeps retention policies apart within one bucket.
+  public static final String POLICY = "_rp";
+
   /// The tag that keeps times apart within one microsecond.
   static final String NANOS = "_nanos";
 
