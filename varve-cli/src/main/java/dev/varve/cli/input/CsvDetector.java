@@ -188,12 +188,7 @@ final class CsvDetector {
     if (!hasExpected(header)
         && !afterGap
         && !rows.stream().limit(index).allMatch(CsvDetector::isComment)) {
-      throw new UsageException(
-          "the header seems to be on line "
-              + header.line()
-              + ", below a title; use --skip "
-              + above
-              + " if so, or --skip 0 if the first row is the header");
+      throw HeaderRows.belowTitle(header);
     }
     notes.accept(
         "skipped " + Amounts.count(above, "line") + " above the header; --skip overrides this");
@@ -242,6 +237,9 @@ final class CsvDetector {
     }
     boolean trim = given.trim() != null ? given.trim() : isSpaced(first, delimiter);
     List<Cells> data = rows.stream().skip(1).filter(row -> row.problem() == null).toList();
+    if (findsTitles && given.headerRows() == null && !hasExpected(first)) {
+      new HeaderRows(first, data).requireNoTitle();
+    }
     CsvParser parser = new CsvParser(lines, delimiter, quotes, trim);
     Cells top;
     do {
@@ -251,17 +249,49 @@ final class CsvDetector {
       lines.unread(top.source());
       List<String> names =
           IntStream.rangeClosed(1, first.values().size()).mapToObj(i -> "column" + i).toList();
-      return new CsvLayout(delimiter, quotes, trim, List.of(), new BitSet(), names, Set.of());
+      return new CsvLayout(
+          delimiter, quotes, trim, List.of(), new BitSet(), List.of(), names, Set.of());
     }
+    List<List<String>> subheaders = new ArrayList<>();
+    for (int count = countSubheaders(first, data); subheaders.size() < count; ) {
+      Cells row = parser.next();
+      if (row == null || row.problem() != null) {
+        throw new UsageException(
+            "the input has no " + (count + 1) + " readable rows for --header-rows");
+      }
+      if (!row.isBlank()) {
+        subheaders.add(row.values());
+      }
+    }
+    data = data.stream().skip(subheaders.size()).toList();
     List<String> names = names(top, data);
     Set<Integer> spacers = nameUnnamed(names, data);
     return new CsvLayout(
-        delimiter, quotes, trim, top.values(), top.quoted(), List.copyOf(names), spacers);
+        delimiter,
+        quotes,
+        trim,
+        top.values(),
+        top.quoted(),
+        subheaders,
+        List.copyOf(names),
+        spacers);
+  }
+
+  private int countSubheaders(Cells header, List<Cells> data) {
+    if (given.headerRows() != null) {
+      return given.headerRows() - 1;
+    }
+    int units = new HeaderRows(header, data).countUnits();
+    if (units > 0) {
+      notes.accept(
+          "skipped the units in line " + data.getFirst().line() + "; --header-rows 1 loads them");
+    }
+    return units;
   }
 
   private boolean isHeader(Cells row, List<Cells> data) {
-    if (given.header() != null) {
-      return given.header();
+    if (given.header() != null || given.headerRows() != null) {
+      return given.allowsHeader();
     }
     HeaderGuess guess = HeaderGuess.of(row, data);
     if (guess == HeaderGuess.DATA && !hasExpected(row) && !given.lowercase()) {
@@ -303,9 +333,8 @@ final class CsvDetector {
     // Some programs end every data row, but not the header, with a delimiter.
     if (data.size() > 1
         && data.stream()
-            .allMatch(
-                row ->
-                    row.values().size() == names.size() + 1 && row.values().getLast().isEmpty())) {
+            .allMatch(row ->
+                row.values().size() == names.size() + 1 && row.values().getLast().isEmpty())) {
       names.add("");
     }
     return names;

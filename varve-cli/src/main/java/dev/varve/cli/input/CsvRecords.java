@@ -9,16 +9,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the data rows of delimited text and reports rows that may not mean what they say.
 final class CsvRecords implements RecordReader {
-  private static final Pattern TOTAL = Pattern.compile("(?i)(grand |sub-?)?totals?:?|sum:?");
+
   private static final String GUARD =
       " has an apostrophe that protects a spreadsheet from a formula; these are removed unless you"
           + " use --raw";
@@ -29,15 +28,22 @@ final class CsvRecords implements RecordReader {
   private final Consumer<String> notes;
   private final Set<String> reported = new HashSet<>();
   private final Deque<Cells> ahead = new ArrayDeque<>();
-  private final Matcher total = TOTAL.matcher("");
+  private final SummaryRows.Source rows;
   private boolean includesEmpty;
   private boolean failed;
+
+  /// How many of the subheaders have followed a repeated header.
+  private int repeated = Integer.MAX_VALUE;
 
   CsvRecords(TextLines lines, CsvLayout layout, ReadOptions.Csv given, Consumer<String> notes) {
     this.parser = new CsvParser(lines, layout.delimiter(), layout.quotes(), layout.trim());
     this.layout = layout;
     this.given = given;
     this.notes = notes;
+    rows =
+        Objects.equals(given.keepsTotals(), true)
+            ? this::nextRow
+            : new SummaryRows(this::nextRow, layout, given.keepsTotals() != null, notes)::next;
   }
 
   @Override
@@ -60,24 +66,45 @@ final class CsvRecords implements RecordReader {
 
   @Override
   public @Nullable InputRecord next() throws IOException {
-    while (!failed && ahead.size() <= given.footer()) {
-      Cells row = parser.next();
-      if (row == null) {
-        return null;
+    for (Cells row; (row = rows.next()) != null; ) {
+      if (!row.isBlank()) {
+        return toRecord(row);
       }
-      if (isRepeatedHeader(row)) {
-        warnOnce(row, "repeats the header; such lines are skipped unless you use --no-header");
-      } else if (!row.isBlank()) {
-        ahead.add(row);
-        failed = row.problem() != null && row.problem().isFatal();
-      } else if (includesEmpty && Math.max(1, row.values().size()) == layout.names().size()) {
+      if (includesEmpty && Math.max(1, row.values().size()) == layout.names().size()) {
         return toRecord(
             row.values().isEmpty()
                 ? new Cells(row.source(), List.of(""), row.quoted(), false, null)
                 : row);
       }
     }
-    return ahead.isEmpty() ? null : toRecord(ahead.remove());
+    return null;
+  }
+
+  /// Returns the next row that is neither a repeated header nor one of the footer that the user
+  /// set.
+  private @Nullable Cells nextRow() throws IOException {
+    while (!failed && ahead.size() <= given.footer()) {
+      Cells row = parser.next();
+      if (row == null) {
+        return null;
+      }
+      if (isRepeatedHeader(row)) {
+        repeated = 0;
+        warnOnce(row, "repeats the header; such lines are skipped unless you use --no-header");
+      } else if (row.isBlank()) {
+        if (given.footer() == 0) {
+          return row;
+        }
+      } else if (repeated < layout.subheaders().size()
+          && layout.subheaders().get(repeated).equals(row.values())) {
+        repeated++;
+      } else {
+        repeated = Integer.MAX_VALUE;
+        ahead.add(row);
+        failed = row.problem() != null && row.problem().isFatal();
+      }
+    }
+    return ahead.poll();
   }
 
   /// Concatenated files repeat the header, each time with its byte order mark. Quotes mark an equal
@@ -99,8 +126,7 @@ final class CsvRecords implements RecordReader {
     }
     int size = row.values().size();
     int width = layout.names().size();
-    if (size != width
-        && (size > width || !IntStream.range(size, width).allMatch(layout.spacers()::contains))) {
+    if (!layout.fits(size)) {
       return new InputRecord.Malformed(
           row.line(),
           Amounts.count(size, "column")
@@ -134,10 +160,7 @@ final class CsvRecords implements RecordReader {
     if (row.isPadded() && !layout.trim() && given.trim() == null) {
       warnOnce(row, "has spaces around a value; they are kept unless you use --trim");
     }
-    if (total.reset(row.values().getFirst()).matches()) {
-      warnOnce(
-          row, "looks like a totals row and is read as data; --skip-footer 1 ignores the last row");
-    }
+
     if (!layout.quotes()
         && given.quotes() == null
         && (row.text().startsWith("\"") || row.text().contains("\t\""))) {

@@ -68,6 +68,12 @@ enum HeaderGuess {
     }
   }
 
+  /// Returns whether a cell is written like a number, a date or a time.
+  static boolean isValue(String cell) {
+    Shape shape = Shape.of(cell);
+    return shape == Shape.DIGIT_GROUPS || shape == Shape.NAMED_DATE || shape == Shape.NUMBER;
+  }
+
   static HeaderGuess of(Cells first, List<Cells> rows) {
     List<Column> columns =
         IntStream.range(0, first.values().size()).mapToObj(i -> column(first, rows, i)).toList();

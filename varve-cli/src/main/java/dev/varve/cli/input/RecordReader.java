@@ -16,6 +16,8 @@ public interface RecordReader {
   List<String> columns();
 
   /// Returns the next record, or null at the end.
+  ///
+  /// @throws UsageException if a row may be a total or a footer
   @Nullable InputRecord next() throws IOException;
 
   /// Returns the layout of delimited text, or null for JSON.
@@ -61,7 +63,15 @@ public interface RecordReader {
     ReadOptions.Csv given = options.csv();
     ReadOptions.Csv fixed =
         new ReadOptions.Csv(
-            ',', true, null, given.header(), given.lowercase(), given.footer(), true);
+            ',',
+            true,
+            null,
+            given.header(),
+            given.headerRows(),
+            given.lowercase(),
+            given.footer(),
+            given.keepsTotals(),
+            true);
     return new SheetRecords(
         csv(
             in,
@@ -74,7 +84,8 @@ public interface RecordReader {
   private static TextLines jsonLines(InputStream in, ReadOptions options) throws IOException {
     if (!options.csv().equals(ReadOptions.DEFAULTS.csv())) {
       throw new UsageException(
-          "the delimiter, header, footer, quote, raw and trim options apply only to csv and tsv");
+          "the delimiter, header, footer, totals, quote, raw and trim options apply only to csv and"
+              + " tsv");
     }
     return new TextLines(in, options);
   }

@@ -3,6 +3,7 @@ package dev.varve.cli.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.cli.input.InputRecord.Kind;
+import dev.varve.cli.sql.DecimalClues.Habits;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.type.Json;
@@ -12,10 +13,12 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,15 @@ final class ColumnProfile {
   private static final int SAMPLE_SIZE = 100;
   private static final Pattern VERSION_NAME =
       Pattern.compile("(.*_)?(ver|rev|revision|release|firmware)|.*(?<!con|in|di|re)version");
+
+  private static final Pattern DATE_NAME =
+      Pattern.compile("(?i).*(dat[eu]|day|time|fecha|born|birth|_at$|_on$).*");
+
+  /// A number with a currency or a unit, or in a style that no notation has.
+  private static final Pattern AMOUNT =
+      Pattern.compile(
+          "[-(]?(\\p{Sc} ?-?\\d[\\d.,' ]*|\\d[\\d.,' ]*[ \\u00a0]?([%\\p{Sc}]|"
+              + " [\\p{L}°/]{1,4})|\\d{1,3}([ ,]\\d{2,3})+(\\.\\d+)?)\\)?");
 
   private static final Set<String> MISSING_NUMBERS = Set.of("NA", "N/A", "n/a", "#N/A");
 
@@ -49,6 +61,21 @@ final class ColumnProfile {
   /// The first NaN or infinity, with its line.
   private @Nullable String notFinite;
 
+  private final DecimalClues clues = new DecimalClues();
+  private final @Nullable Integer firstYear;
+
+  /// The notations that the options and the declared type allow.
+  private final List<Notation> allowed;
+
+  /// Whether some values need one notation, and some another.
+  private boolean isInconsistent;
+
+  /// Whether the observed values, or the rest of the file, leave only one notation.
+  private boolean isDecided;
+
+  /// Whether the first of the ambiguous dates is written with hyphens, as part numbers are.
+  private boolean hasHyphens;
+
   private boolean hasLongValue;
   private boolean isDecimalGiven;
   private long values;
@@ -69,16 +96,17 @@ final class ColumnProfile {
     this.declared = declared;
     this.csv = csv;
     this.notes = notes;
-    Set<Notation> allowed = settings.notations();
+    firstYear = settings.firstYear();
     structure = declared == null ? new Structure(settings.vectors()) : null;
-    isDecimalGiven = allowed.stream().filter(Notation::isNumber).count() == 1;
-    allowed.stream()
-        .filter(n ->
-            declared == null
-                || (declared.isNumeric() && n.isNumber())
-                || (declared.isDateTime() && n.isDate()))
-        .map(Reading::new)
-        .forEach(readings::add);
+    isDecimalGiven = settings.notations().stream().filter(Notation::isNumber).count() == 1;
+    allowed =
+        settings.notations().stream()
+            .filter(n ->
+                declared == null
+                    || (declared.isNumeric() && n.isNumber())
+                    || (declared.isDateTime() && n.isDate()))
+            .toList();
+    allowed.forEach(notation -> readings.add(new Reading(notation)));
   }
 
   void observe(String text, Kind kind, long line) {
@@ -106,31 +134,45 @@ final class ColumnProfile {
     values++;
     hasUnquoted |= kind != Kind.QUOTED;
     hasMarked = hasMarked || (kind == Kind.QUOTED && CsvDialect.isMarked(text));
-    Object first = null;
-    for (Reading reading : readings) {
-      Object value = parse(reading.notation, text, kind);
-      if (value != null) {
-        reading.add(kind == Kind.NUMBER ? null : text.strip(), value);
-        if (first != null && ambiguous == null && !first.equals(value)) {
-          ambiguous =
-              "line "
-                  + line
-                  + ": "
-                  + Values.describe(text)
-                  + " in column "
-                  + name
-                  + " is ambiguous: it can mean "
-                  + Values.toText(first)
-                  + " or "
-                  + Values.toText(value);
-        }
-        first = value;
-      }
-    }
+    read(text, kind, line);
     if (declared == null && readings.removeIf(r -> r.matches < values) && readings.isEmpty()) {
       outlier =
           "column " + name + " stays text because of " + Values.describe(text) + " in line " + line;
     }
+  }
+
+  /// Gives a value to each notation that can read it, and records where they disagree.
+  private void read(String text, Kind kind, long line) {
+    Object first = null;
+    Reading reader = null;
+    int readers = 0;
+    boolean differ = false;
+    for (Reading reading : readings) {
+      Object value = parse(reading.notation, text, kind);
+      if (value != null) {
+        reading.add(kind == Kind.NUMBER ? null : text.strip(), value, line);
+        differ |= first != null && !first.equals(value);
+        if (differ && ambiguous == null) {
+          ambiguous = ambiguity(line, text, requireNonNull(first), value);
+          hasHyphens = text.contains("-");
+        }
+        first = value;
+        reader = reading;
+        readers++;
+      }
+    }
+    if (reader != null && readers == 1) {
+      reader.isNeeded = true;
+    } else if (reader != null && differ && reader.notation.isNumber()) {
+      clues.addAmbiguous(text.strip());
+    } else if (first instanceof Long integer) {
+      clues.addPlain(integer);
+    }
+  }
+
+  private String ambiguity(long line, String text, Object one, Object other) {
+    return "line %d: %s in column %s is ambiguous: it can mean %s or %s"
+        .formatted(line, Values.describe(text), name, Values.toText(one), Values.toText(other));
   }
 
   /// JSON has a null of its own.
@@ -156,7 +198,8 @@ final class ColumnProfile {
   private void sample(String text, Kind kind) {
     if (values == 1 && sampled < SAMPLE_SIZE) {
       sampled++;
-      if (Stream.of(Notation.values()).anyMatch(n -> parse(n, text, kind) != null)) {
+      if (Stream.of(Notation.values()).anyMatch(n -> parse(n, text, kind) != null)
+          || (csv != null && text.length() < 2 * FLOAT_CHARS && AMOUNT.matcher(text).matches())) {
         sampledTyped++;
       }
     }
@@ -169,14 +212,16 @@ final class ColumnProfile {
           ? Notation.POINT.parse(
               text.contains("e") || text.contains("E")
                   ? text.replaceFirst("[eE](?=\\d)", "e+")
-                  : text)
+                  : text,
+              TwoDigitYears.USUAL_FIRST)
           : null;
     }
     if ((csv == null && kind == Kind.TEXT && (notation.isNumber() || notation == Notation.BOOLEAN))
         || (kind == Kind.GUARDED && declared == null)) {
       return null;
     }
-    Object value = notation.parse(text.strip());
+    Object value =
+        notation.parse(text.strip(), firstYear == null ? TwoDigitYears.USUAL_FIRST : firstYear);
     return value != null
             && declared == null
             && notation.isDate()
@@ -195,11 +240,16 @@ final class ColumnProfile {
     }
   }
 
-  /// Keeps the notations that read the most values, and returns whether that is the decimal comma.
-  boolean finish() {
+  /// Keeps the notations that read the most values.
+  void finish() {
     structured = structure == null ? null : structure.type();
     long most = readings.stream().mapToLong(r -> r.matches).max().orElse(0);
-    readings.removeIf(r -> r.matches < most || most == 0);
+    isInconsistent =
+        ambiguous != null
+            && readings.stream().filter(r -> r.isNeeded && r.notation != Notation.YMD).count() > 1;
+    if (!isInconsistent) {
+      readings.removeIf(r -> r.matches < most || (most == 0 && declared == null));
+    }
     if (declared == null && !readings.isEmpty()) {
       if ((missing != null || notFinite != null) && !readings.getFirst().notation.isNumber()) {
         stayText("of " + (missing != null ? missing : notFinite));
@@ -217,17 +267,18 @@ final class ColumnProfile {
                 + " two-digit hours");
       }
     }
+  }
+
+  /// Returns whether the values fit only this one of the notations for numbers.
+  boolean shows(Notation number) {
     return readings.size() == 1
-        && readings.getFirst().notation == Notation.COMMA
+        && readings.getFirst().notation == number
+        && readings.getFirst().matches > 0
         && (declared != null || !readings.getFirst().mayBeList(false));
   }
 
-  /// Chooses the decimal point, unless the user has chosen.
-  void assumePoint() {
-    if (!isDecimalGiven) {
-      isDecimalGiven = true;
-      readings.removeIf(r -> r.notation == Notation.COMMA);
-    }
+  boolean hasDottedDates() {
+    return readings.stream().anyMatch(reading -> reading.isDotted);
   }
 
   /// Returns the order of day and month if only one fits the column's dates.
@@ -238,7 +289,10 @@ final class ColumnProfile {
 
   /// Settles ambiguous dates with the order that the file's other columns have.
   void adoptDateOrder(Notation order) {
-    if (readings.size() > 1 && readings.stream().anyMatch(r -> r.notation == order)) {
+    if (readings.size() > 1
+        && !isInconsistent
+        && values > 0
+        && readings.stream().anyMatch(r -> r.notation == order && r.matches > 0)) {
       readings.removeIf(r -> r.notation != order);
       notes.accept(
           "column "
@@ -255,7 +309,7 @@ final class ColumnProfile {
   }
 
   /// Rejects an ambiguous column, and reports each decision that changes how values are written.
-  void check(boolean fileHasCommas) {
+  void check(Habits habits) {
     if (structure != null && structured != null && structure.rounded != null) {
       notes.accept(
           "warning: column %s becomes a vector of 32-bit floats, which rounds %s; --no-vectors keeps every digit"
@@ -265,25 +319,43 @@ final class ColumnProfile {
       notes.accept(outlier);
     }
     if (!readings.isEmpty()) {
-      checkReadings(fileHasCommas);
+      checkReadings(habits);
     }
     if (missing != null && type().isNumeric()) {
       notes.accept("column " + name + ": read " + missing + " as NULL");
     }
   }
 
-  private void checkReadings(boolean fileHasCommas) {
+  private void checkReadings(Habits habits) {
+    boolean isAmbiguous = readings.size() > 1 && ambiguous != null;
+    if (isAmbiguous
+        && declared == null
+        && readings.getFirst().hasShortYear
+        && hasHyphens
+        && !DATE_NAME.matcher(name).matches()) {
+      stayText("it may hold codes; for dates add " + options());
+      return;
+    }
+    if (isAmbiguous) {
+      Notation chosen =
+          csv != null && !isInconsistent && readings.getFirst().notation.isNumber()
+              ? clues.decide(csv, habits, declared)
+              : null;
+      if (chosen == null) {
+        throw new UsageException(
+            ambiguous + "; add " + options() + (declared == null ? ", or --text " + name : ""));
+      }
+      readings.removeIf(r -> r.notation != chosen);
+    }
+    isDecided = readings.size() == 1;
     Reading first = readings.getFirst();
     boolean comma = first.notation == Notation.COMMA;
-    if (readings.size() > 1 && ambiguous != null && declared == null && first.hasShortYear) {
-      stayText(
-          "its dates are ambiguous; add --dates "
-              + String.join(
-                  " or --dates ", readings.stream().map(r -> r.notation.option()).toList()));
-      return;
-    } else if (readings.size() > 1 && ambiguous != null) {
-      checkAmbiguous(fileHasCommas);
-    } else if (declared == null && first.mayBeList(isDecimalGiven || (comma && fileHasCommas))) {
+    if (firstYear == null) {
+      first.years.requireCertain(name);
+    }
+    if (declared == null
+        && !isAmbiguous
+        && first.mayBeList(isDecimalGiven || (comma && habits.commas()))) {
       stayText(
           Values.describe(first.grouped)
               + (first.looksLikeAddresses()
@@ -301,19 +373,52 @@ final class ColumnProfile {
     }
   }
 
-  /// `1.234` is a fraction unless the file also has decimal commas.
-  private void checkAmbiguous(boolean fileHasCommas) {
-    String text = declared == null ? ", or --text " + name : "";
-    if (readings.getFirst().notation.isDate()) {
-      throw new UsageException(
-          ambiguous + "; add --dates dmy or --dates mdy" + text + ". Nothing was loaded");
+  /// Returns the options that choose among the remaining notations.
+  private String options() {
+    return readings.stream()
+        .map(r -> r.notation)
+        .filter(n -> n != Notation.YMD)
+        .map(n -> (n.isDate() ? "--dates " : "--decimal ") + n.option())
+        .collect(Collectors.joining(" or "));
+  }
+
+  /// Throws if a value that inference has not seen needs a choice that it has not made.
+  ///
+  /// @param isForeign whether the value is from a file with another delimiter than the first
+  void requireOneMeaning(String text, Kind kind, long line, boolean isForeign) {
+    if (readings.isEmpty()) {
+      return;
     }
-    if (fileHasCommas || !readings.getLast().type.isInteger()) {
-      throw new UsageException(
-          ambiguous + "; add --decimal point or --decimal comma" + text + ". Nothing was loaded");
+    Reading first = readings.getFirst();
+    if (firstYear == null
+        && first.notation.isDate()
+        && first.notation.lacksCentury(text.strip())
+        && parse(first.notation, text, kind) instanceof Object date) {
+      first.years.requireCertain(name, text, TwoDigitYears.yearOf(date), line);
     }
-    if (csv != null && (!csv.isCommaSeparated() || type().isInteger())) {
-      notes.accept("warning: " + ambiguous + "; it is read as a fraction without --decimal comma");
+    if ((isDecided && !isForeign)
+        || (first.notation.isNumber() && text.indexOf('.') < 0 && text.indexOf(',') < 0)) {
+      return;
+    }
+    List<Object> meanings =
+        allowed.stream()
+            .map(n -> parse(n, text, kind))
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    boolean isFraction =
+        !isForeign
+            && csv != null
+            && csv.isCommaSeparated()
+            && text.contains(".")
+            && type().isNumeric()
+            && !type().isInteger();
+    if (meanings.size() > 1 && !isFraction) {
+      throw new UsageException(
+          ambiguity(line, text, meanings.get(0), meanings.get(1))
+              + (first.notation.isNumber()
+                  ? "; add --decimal point or --decimal comma"
+                  : "; add --dates dmy or --dates mdy"));
     }
   }
 

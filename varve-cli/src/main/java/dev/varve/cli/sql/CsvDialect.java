@@ -2,10 +2,11 @@ package dev.varve.cli.sql;
 
 import dev.varve.cli.input.CsvLayout;
 import dev.varve.cli.input.InputRecord.Kind;
+import dev.varve.cli.input.TotalLabel;
 
 /// What quotes mean in a CSV file. `sql --csv` quotes a field only if the syntax requires it, or to
-/// mark text that would read as NULL, a number or a date. Other programs quote every string, or
-/// every field.
+/// mark text that would read as NULL, a number, a date or a total. Other programs quote every
+/// string, or every field.
 final class CsvDialect {
   private static final int UUID_LENGTH = 36;
 
@@ -45,13 +46,27 @@ final class CsvDialect {
     return Notation.isTyped(text);
   }
 
+  /// Returns whether a row with this text might be taken for a total without quotes.
+  static boolean isLabel(String text) {
+    return TotalLabel.of(text) == TotalLabel.TOTAL;
+  }
+
   void observe(String heading, String text, Kind kind) {
     hasUnquoted |= kind == Kind.TEXT;
     if (kind == Kind.QUOTED && !hasNeedlessQuotes && isMarked(text)) {
-      boolean marked = isPadded(text) || needsMark(text) || text.equals(heading);
+      boolean marked = isPadded(text) || needsMark(text) || isLabel(text) || text.equals(heading);
       hasMarked |= marked;
       hasNeedlessQuotes = !marked;
     }
+  }
+
+  char delimiter() {
+    return layout.delimiter();
+  }
+
+  /// A file with one column has no delimiter that could tell where it is from.
+  boolean hasDelimiter() {
+    return layout.names().size() > 1;
   }
 
   boolean isCommaSeparated() {

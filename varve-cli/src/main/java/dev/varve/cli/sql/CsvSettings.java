@@ -28,7 +28,8 @@ record CsvSettings(
     boolean ignoreErrors,
     FileRounding rounding,
     long sampleRows,
-    Set<Notation> notations) {
+    Set<Notation> notations,
+    @Nullable Integer firstYear) {
   private static final int SAMPLE_ROWS = 20_480;
 
   static CsvSettings of(FileOptions options) {
@@ -58,7 +59,8 @@ record CsvSettings(
             options.isSet("ignore_errors"),
             options.rounding(),
             sample == null ? SAMPLE_ROWS : sample < 0 ? Long.MAX_VALUE : sample,
-            notations(options));
+            notations(options),
+            TwoDigitYears.check(options.integer("first_year", 1)));
     options.requireNoOthers();
     return settings;
   }
@@ -83,8 +85,10 @@ record CsvSettings(
             quote == null ? null : !quote.isEmpty(),
             null,
             options.flag("header"),
+            options.integer("header_rows", 1),
             false,
             0,
+            ReadOptions.Csv.keepsTotals(options.text("totals")),
             true));
   }
 

@@ -42,13 +42,17 @@ public final class CsvTables implements FileFormat {
   public Layout describe(
       List<Found> files, FileOptions options, boolean unionByName, Runnable cancellation)
       throws IOException {
-    Columns columns = new Columns(CsvSettings.of(options), unionByName);
     try {
+      Columns columns = new Columns(CsvSettings.of(options), unionByName);
       columns.infer(files, cancellation);
+      return columns;
     } catch (UsageException e) {
-      throw new UsageException(asOptions(String.valueOf(e.getMessage())));
+      throw asOptions(e);
     }
-    return columns;
+  }
+
+  private static UsageException asOptions(UsageException e) {
+    return new UsageException(asOptions(String.valueOf(e.getMessage())));
   }
 
   /// The readers name the flags of `varve load` as remedies.
@@ -56,15 +60,18 @@ public final class CsvTables implements FileFormat {
     return message
         .replace("--dates dmy", "dateformat = '%d/%m/%Y'")
         .replace("--dates mdy", "dateformat = '%m/%d/%Y'")
+        .replace("--dates ymd", "dateformat = '%y-%m-%d'")
         .replace("--decimal point", "decimal_separator = '.'")
         .replace("--decimal comma", "decimal_separator = ','")
         .replaceAll("--text (\\S+?)(?=\\. |$)", "types = {'$1': 'text'}")
-        .replace(". Nothing was loaded", "")
+        .replaceAll("--totals (keep|skip)", "totals = '$1'")
+        .replaceAll("--(header|first)-(rows|year)", "--$1_$2")
+        .replaceAll("--(header_rows|first_year|skip) (\\d+)", "$1 = $2")
         .replace("--no-header", "header = false")
         .replace("--no-quotes", "quote = ''")
         .replace(" and --skip-footer", " and ignore_errors")
         .replace("--delimiter", "delim")
-        .replaceAll("--(header|skip|encoding)\\b", "$1");
+        .replaceAll("--(header|header_rows|first_year|totals|skip|encoding)\\b", "$1");
   }
 
   /// An open file, with the table's name for each of its columns.
@@ -167,10 +174,7 @@ public final class CsvTables implements FileFormat {
           throw FileOptions.invalid("types", "has the column " + key + ", which the file lacks");
         }
       }
-      // A query does not fail for `1,234` unless another column has decimal commas.
-      if (profiles.values().stream().noneMatch(ColumnProfile::finish)) {
-        profiles.values().forEach(ColumnProfile::assumePoint);
-      }
+
       ProfiledInput.settle(List.copyOf(profiles.values()));
       profiles.values().forEach(ColumnProfile::widen);
     }
@@ -214,10 +218,12 @@ public final class CsvTables implements FileFormat {
               null,
               null,
               settings.notations(),
+              settings.firstYear(),
               List.of(),
               null,
               true,
               null,
+              false,
               false,
               false,
               Long.MAX_VALUE);
@@ -247,7 +253,12 @@ public final class CsvTables implements FileFormat {
     Reader open(Found file, int[] wanted, Zone zone) throws IOException {
       List<ColumnProfile> all = List.copyOf(profiles.values());
       List<ColumnProfile> chosen = Arrays.stream(wanted).mapToObj(all::get).toList();
-      Input input = new Input(file, settings);
+      Input input;
+      try {
+        input = new Input(file, settings);
+      } catch (UsageException e) {
+        throw asOptions(e);
+      }
       for (ColumnProfile column : chosen) {
         if (!optional && !input.names.contains(column.name)) {
           input.close();
@@ -259,7 +270,9 @@ public final class CsvTables implements FileFormat {
               .map(column ->
                   new ExactValues(zone, settings.rounding().covers(SqlType.NULL, column.type())))
               .toList();
-      return new Scan(input, chosen, settings.ignoreErrors(), conversions);
+      boolean isForeign =
+          requireNonNull(input.records.layout()).delimiter() != requireNonNull(dialect).delimiter();
+      return new Scan(input, chosen, settings.ignoreErrors(), isForeign, conversions);
     }
   }
 
@@ -285,6 +298,7 @@ public final class CsvTables implements FileFormat {
     private final List<ColumnProfile> columns;
     private final int[] positions;
     private final boolean ignoreErrors;
+    private final boolean isForeign;
     private final List<ExactValues> conversions;
     private final @Nullable Object[] values;
 
@@ -292,7 +306,9 @@ public final class CsvTables implements FileFormat {
         Input input,
         List<ColumnProfile> columns,
         boolean ignoreErrors,
+        boolean isForeign,
         List<ExactValues> conversions) {
+      this.isForeign = isForeign;
       this.conversions = conversions;
       this.input = input;
       this.columns = columns;
@@ -303,19 +319,25 @@ public final class CsvTables implements FileFormat {
 
     @Override
     public @Nullable Object @Nullable [] next() throws IOException {
+      try {
+        return read();
+      } catch (UsageException e) {
+        throw asOptions(e);
+      }
+    }
+
+    private @Nullable Object convert(InputRecord.Values row, int at, int column) {
+      String text = requireNonNull(row.values().get(at));
+      columns.get(column).requireOneMeaning(text, row.kinds().get(at), row.line(), isForeign);
+      return columns.get(column).convert(text, row.kinds().get(at), conversions.get(column));
+    }
+
+    private @Nullable Object @Nullable [] read() throws IOException {
       for (InputRecord.Values row; (row = input.next()) != null; ) {
         try {
           for (int i = 0; i < values.length; i++) {
             int at = positions[i] < 0 ? -1 : input.position(row, positions[i]);
-            values[i] =
-                at < 0
-                    ? null
-                    : columns
-                        .get(i)
-                        .convert(
-                            requireNonNull(row.values().get(at)),
-                            row.kinds().get(at),
-                            conversions.get(i));
+            values[i] = at < 0 ? null : convert(row, at, i);
           }
           return values;
         } catch (SqlException e) {

@@ -41,10 +41,12 @@ public enum Notation {
   private static final Pattern USUAL_SHORT_DATE =
       Pattern.compile("\\d\\d?/\\d\\d?/|\\d\\d([-.])\\d\\d\\1");
 
+  private static final Pattern NAMED_SHORT_DATE =
+      Pattern.compile("(?:\\d\\d?[ -][A-Za-z]+[ -]|[A-Za-z]+\\.? \\d\\d?, )\\d\\d\\b");
   private static final List<Pattern> NAMED_MONTHS =
       List.of(
           Pattern.compile("(?<d>\\d\\d?)[ -](?<m>[A-Za-z]{3,9})[ -](?<y>\\d{4}|\\d\\d)\\b"),
-          Pattern.compile("(?<m>[A-Za-z]{3,9})\\.? (?<d>\\d\\d?),? (?<y>\\d{4})\\b"));
+          Pattern.compile("(?<m>[A-Za-z]{3,9})\\.? (?<d>\\d\\d?),? (?<y>\\d{4}|(?<=, )\\d\\d)\\b"));
 
   private final Pattern pattern;
 
@@ -70,25 +72,33 @@ public enum Notation {
     return SHORT_DATE.matcher(text).lookingAt();
   }
 
-  /// Two digits mean a year from 1969 to 2068, as in POSIX.
-  private static String fullYear(String year) {
-    return year.length() > 2 ? year : (year.compareTo("69") < 0 ? "20" : "19") + year;
+  /// Returns whether the text starts with a date in any notation whose year has two digits.
+  boolean lacksCentury(String text) {
+    return this == YMD
+        ? !(text.length() > 4
+                && Character.isDigit(text.charAt(2))
+                && Character.isDigit(text.charAt(0)))
+            && NAMED_SHORT_DATE.matcher(text).lookingAt()
+        : isDate() && hasShortYear(text);
   }
 
   /// Returns whether any notation reads this text.
   static boolean isTyped(String text) {
-    return Stream.of(values()).anyMatch(notation -> notation.parse(text) != null);
+    return Stream.of(values())
+        .anyMatch(notation -> notation.parse(text, TwoDigitYears.USUAL_FIRST) != null);
   }
 
   /// Returns the value, or null if the text is not in this notation.
-  @Nullable Object parse(String typed) {
+  ///
+  /// @param firstYear the earliest year that two digits can mean
+  @Nullable Object parse(String typed, int firstYear) {
     if (typed.length() > LENGTH_MAX) {
       return null;
     }
     if (isNumber() && isPlainInteger(typed)) {
       return Long.valueOf(typed);
     }
-    String text = this == YMD ? numberMonth(typed) : isNumber() ? toAscii(typed) : typed;
+    String text = this == YMD ? numberMonth(typed, firstYear) : isNumber() ? toAscii(typed) : typed;
     Matcher match = pattern.matcher(text);
     if (!match.matches()) {
       return null;
@@ -97,7 +107,7 @@ public enum Notation {
       return switch (this) {
         case BOOLEAN -> Casts.convert(text, SqlType.BOOLEAN);
         case POINT, COMMA -> number(text, this == POINT ? '.' : ',');
-        case YMD, DMY, MDY, SHORT_YMD -> mayBeDate(text) ? date(match) : null;
+        case YMD, DMY, MDY, SHORT_YMD -> mayBeDate(text) ? date(match, firstYear) : null;
         case TIME -> time(match);
         case UUID -> Casts.convert(text, SqlType.UUID);
       };
@@ -127,13 +137,17 @@ public enum Notation {
   }
 
   /// Rewrites a leading `31 Jan 2026` or `January 31, 2026` as `2026-1-31`.
-  private static String numberMonth(String text) {
+  private static String numberMonth(String text, int firstYear) {
     for (Pattern form : NAMED_MONTHS) {
       Matcher date = form.matcher(text);
       if (date.lookingAt()) {
         for (Month month : Month.values()) {
           if (month.name().startsWith(date.group("m").toUpperCase(Locale.ROOT))) {
-            return date.replaceFirst(fullYear(date.group("y")) + "-" + month.getValue() + "-${d}");
+            return date.replaceFirst(
+                TwoDigitYears.expand(date.group("y"), firstYear)
+                    + "-"
+                    + month.getValue()
+                    + "-${d}");
           }
         }
       }
@@ -175,8 +189,13 @@ public enum Notation {
     return hour < 0 ? null : Casts.convert(hour + match.group("rest"), SqlType.TIME);
   }
 
-  private static @Nullable Object date(Matcher match) {
-    String day = fullYear(match.group("y")) + "-" + match.group("m") + "-" + match.group("d");
+  private static @Nullable Object date(Matcher match, int firstYear) {
+    String day =
+        TwoDigitYears.expand(match.group("y"), firstYear)
+            + "-"
+            + match.group("m")
+            + "-"
+            + match.group("d");
     if (match.group("hour") == null) {
       return Casts.convert(day, SqlType.DATE);
     }

@@ -3,6 +3,7 @@ package dev.varve.cli.sql;
 import dev.varve.cli.input.CsvLayout;
 import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.input.RecordReader;
+import dev.varve.cli.sql.DecimalClues.Habits;
 import dev.varve.cli.sql.SpooledRow.Field;
 import dev.varve.cli.text.Nearest;
 import dev.varve.kv.UsageException;
@@ -132,10 +133,12 @@ final class ProfiledInput {
 
   /// Decides each column's type and notation, with what the other columns reveal.
   static void settle(List<ColumnProfile> profiles) {
-    boolean commas = false;
-    for (ColumnProfile column : profiles) {
-      commas |= column.finish();
-    }
+    profiles.forEach(ColumnProfile::finish);
+    Habits habits =
+        new Habits(
+            profiles.stream().anyMatch(column -> column.shows(Notation.POINT)),
+            profiles.stream().anyMatch(column -> column.shows(Notation.COMMA)),
+            profiles.stream().anyMatch(ColumnProfile::hasDottedDates));
     List<Notation> orders =
         profiles.stream()
             .map(ColumnProfile::dateOrder)
@@ -146,7 +149,7 @@ final class ProfiledInput {
       if (orders.size() == 1) {
         column.adoptDateOrder(orders.getFirst());
       }
-      column.check(commas);
+      column.check(habits);
     }
   }
 

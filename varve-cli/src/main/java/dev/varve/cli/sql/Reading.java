@@ -27,6 +27,14 @@ final class Reading {
   /// Whether a date has a year of two digits.
   boolean hasShortYear;
 
+  final TwoDigitYears years = new TwoDigitYears();
+
+  /// Whether some value is in no other notation.
+  boolean isNeeded;
+
+  /// Whether the first date has points between its parts.
+  boolean isDotted;
+
   private boolean hasShortHour;
   private boolean hasFullClock;
   private boolean onlyAddresses = true;
@@ -43,12 +51,12 @@ final class Reading {
     if (ISO_DATE.matcher(text).lookingAt()) {
       return false;
     }
-    int year = Integer.parseInt(Values.toText(date), 0, 4, 10);
+    int year = TwoDigitYears.yearOf(date);
     return (year < 1500 || year > 2200) && year != 1 && year != 9999;
   }
 
   /// Counts a value. `text` is null if the input's syntax, not the notation, gave it its type.
-  void add(@Nullable String text, Object value) {
+  void add(@Nullable String text, Object value, long line) {
     matches++;
     type = requireNonNull(SqlType.common(type, Values.typeOf(value)));
     hasOffset |= value instanceof Instant;
@@ -60,6 +68,11 @@ final class Reading {
       noteGroups(Notation.toAscii(text));
     }
     hasShortYear = hasShortYear || (notation.isDate() && Notation.hasShortYear(text));
+    if (notation.lacksCentury(text)) {
+      years.add(text, value, line);
+    }
+    isDotted |=
+        matches == 1 && notation.isDate() && text.indexOf('.') > 0 && text.indexOf('.') <= 2;
     if (notation == Notation.TIME) {
       hasShortHour |= text.charAt(1) == ':';
       hasFullClock |= text.length() > "00:00".length();

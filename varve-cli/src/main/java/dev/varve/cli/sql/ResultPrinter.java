@@ -192,6 +192,12 @@ public final class ResultPrinter {
       String[] fields = new String[row.length];
       for (int i = 0; i < row.length; i++) {
         fields[i] = row[i] == null ? "" : field(text(row, i), row[i] instanceof String, guard);
+        if (row.length > 1
+            && row[i] instanceof String
+            && !fields[i].startsWith("\"")
+            && CsvDialect.isLabel(fields[i])) {
+          fields[i] = '"' + fields[i] + '"';
+        }
       }
       String line = String.join(",", fields);
       if (fields.length > 1 && line.equals(header) && !line.startsWith("\"")) {

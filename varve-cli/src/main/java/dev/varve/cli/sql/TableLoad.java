@@ -7,6 +7,7 @@ import dev.varve.cli.load.LoadSource;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
 import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.server.sql.FileLoader.Listener;
 import dev.varve.server.sql.FileLoader.Loaded;
@@ -29,22 +30,26 @@ public final class TableLoad {
   /// What to load into, and how. `key`, `engine` and `text` apply to a new table.
   ///
   /// @param table null to take the name from the file
+  /// @param firstYear the earliest year that two digits mean; null to accept only evident ones
   /// @param text the columns whose type is not inferred
   /// @param emptyRows whether rows without any value are loaded; null to detect it
   /// @param resume see [ResumableRows]
   /// @param vectors whether arrays of floats become vectors
+  /// @param skipsUnsupported whether a database is loaded although some of its rules cannot be kept
   /// @param limit the most rows to add, which is small for a preview
   public record Settings(
       @Nullable String table,
       @Nullable String key,
       @Nullable String engine,
       Set<Notation> notations,
+      @Nullable Integer firstYear,
       List<String> text,
       @Nullable Boolean emptyRows,
       boolean strict,
       @Nullable Boolean resume,
       boolean vectors,
       boolean round,
+      boolean skipsUnsupported,
       long limit) {
     /// Returns the table for a file that does not name its own.
     public String tableFor(InputFile input) {
@@ -88,10 +93,19 @@ public final class TableLoad {
           new ExactValues(destination.session().settings().zone(), settings.round());
       ProfiledInput input =
           new ProfiledInput(loader, settings, source.records().layout(), exact, notes);
-      if (!profile(source, input, spool)) {
-        return new Loaded(loader.table(), 0, rejected, false);
+      try {
+        if (!profile(source, input, spool)) {
+          return new Loaded(loader.table(), 0, rejected, false);
+        }
+        input.finish();
+      } catch (UsageException e) {
+        throw new UsageException(
+            e.getMessage()
+                + (String.valueOf(e.getMessage()).startsWith("line ")
+                    ? ". Nothing was loaded"
+                    : ""),
+            e);
       }
-      input.finish();
       ResumableRows rows =
           new ResumableRows(
               records(destination), new SpooledRows(input, spool), settings.resume(), notes);

@@ -20,7 +20,8 @@ import picocli.CommandLine.ParseResult;
 /// Loads a file of any format into tables, for the command line and for a server.
 final class FileLoad {
   private static final Set<String> ALWAYS = Set.of("--format", "--entry", "--max-expanded-size");
-  private static final Set<String> SQLITE = Set.of("--table", "--engine", "--strict", "--resume");
+  private static final Set<String> SQLITE =
+      Set.of("--table", "--engine", "--strict", "--resume", "--skip-unsupported");
   private static final Set<String> PARQUET =
       Set.of("--table", "--key", "--engine", "--strict", "--round", "--resume");
   private static final Set<String> TEXT_ONLY =
@@ -57,6 +58,9 @@ final class FileLoad {
           continue;
         }
         throw new UsageException("--compact is only for MCAP files and ROS bags");
+      }
+      if (name.equals("--skip-unsupported") && format != LoadFormat.SQLITE) {
+        throw new UsageException("--skip-unsupported is only for SQLite files");
       }
       String file =
           switch (format) {

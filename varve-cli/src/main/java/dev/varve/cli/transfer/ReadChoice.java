@@ -33,6 +33,22 @@ public final class ReadChoice {
   private int footer;
 
   @Option(
+      names = "--totals",
+      paramLabel = "WHAT",
+      description =
+          "keep or skip the rows that look like totals, subtotals or footers. Default: skip evident"
+              + " ones, and stop at doubtful ones.")
+  private @Nullable String totals;
+
+  @Option(
+      names = "--header-rows",
+      paramLabel = "N",
+      description =
+          "The header has N rows: the names, then units or the like, which are ignored. Default:"
+              + " detected.")
+  private @Nullable Integer headerRows;
+
+  @Option(
       names = "--no-header",
       description = "The first row is data. Columns are named column1, column2 and so on.")
   private boolean noHeader;
@@ -78,7 +94,16 @@ public final class ReadChoice {
         charset(),
         skip,
         recordSize == null ? null : ByteSize.parse(recordSize).bytes(),
-        new ReadOptions.Csv(delimiter(), quotes, trim, hasHeader(), lowercase, footer, raw));
+        new ReadOptions.Csv(
+            delimiter(),
+            quotes,
+            trim,
+            hasHeader(),
+            headerRows,
+            lowercase,
+            footer,
+            ReadOptions.Csv.keepsTotals(totals),
+            raw));
   }
 
   private @Nullable Boolean hasHeader() {

@@ -2,6 +2,7 @@ package dev.varve.cli.transfer;
 
 import dev.varve.cli.sql.Notation;
 import dev.varve.cli.sql.TableLoad;
+import dev.varve.cli.sql.TwoDigitYears;
 import dev.varve.kv.UsageException;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -27,6 +28,21 @@ final class TableChoice {
       paramLabel = "ORDER",
       description = "With --table: dmy, mdy or ymd, for dates such as 01/02/2026 or 26-02-01.")
   private @Nullable String dates;
+
+  @Option(
+      names = "--first-year",
+      paramLabel = "YEAR",
+      description =
+          "With --table: two-digit years mean the 100 years from this one on. Default: 1969, but"
+              + " stop if that puts a date far ahead.")
+  private @Nullable Integer firstYear;
+
+  @Option(
+      names = "--skip-unsupported",
+      description =
+          "For a SQLite database: load it without the rules, views and triggers that cannot be"
+              + " kept.")
+  private boolean skipsUnsupported;
 
   @Option(
       names = "--decimal",
@@ -78,6 +94,8 @@ final class TableChoice {
         " needs --table",
         "--dates",
         "--decimal",
+        "--first-year",
+        "--skip-unsupported",
         "--text",
         "--vectors",
         "--empty-rows",
@@ -115,12 +133,14 @@ final class TableChoice {
         given.matchedOptionValue("--key", null),
         given.matchedOptionValue("--engine", null),
         notations,
+        TwoDigitYears.check(firstYear),
         text,
         emptyRows,
         given.matchedOptionValue("--strict", false),
         resume,
         !Boolean.FALSE.equals(vectors),
         given.matchedOptionValue("--round", false),
+        skipsUnsupported,
         limit);
   }
 

@@ -96,7 +96,9 @@ class FileTablesTest {
                 + " decimal_separator = ',', columns = {'a': 'INT', 'b': 'DATE', 'c':"
                 + " 'DECIMAL(4,2)'})"));
     write("thousands.csv", "id;n\n1;1,234\n");
-    assertEquals("[1234]", text("SELECT n FROM read_csv('thousands.csv')"));
+    assertThrows(SqlException.class, () -> text("SELECT n FROM read_csv('thousands.csv')"));
+    assertEquals(
+        "[1234]", text("SELECT n FROM read_csv('thousands.csv', decimal_separator = '.')"));
     write("unclear.csv", "price;n\n1,5;1.234\n");
     String unclear =
         assertThrows(SqlException.class, () -> text("SELECT n FROM read_csv('unclear.csv')"))

@@ -78,8 +78,9 @@ final class FileFormatsTest {
 
   @Test
   void short_years_are_dates_if_the_file_or_an_option_decides_their_order() {
-    expect(
-        0, "loaded 2", loads.csv("a,b,c,d\n4/30/99,1/2/03,5-Mar-68,1.2.10\n5/1/00,,6-Mar-69,\n"));
+    String csv = "a,b,c,d\n4/30/99,1/2/03,5-Mar-68,1.2.10\n5/1/00,,6-Mar-69,\n";
+    expect(2, "--first-year", loads.csv(csv));
+    expect(0, "loaded 2", loads.csv(csv, "--first-year=1969"));
     assertEquals(
         "{'a':'1999-04-30','b':'2003-01-02','c':'2068-03-05','d':'1.2.10'}"
             + " {'a':'2000-05-01','b':null,'c':'1969-03-06','d':null}",

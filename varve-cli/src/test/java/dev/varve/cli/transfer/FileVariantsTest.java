@@ -73,6 +73,7 @@ final class FileVariantsTest {
             "Report,,\n,,\n" + CLEAN,
             "# by \"me\"\n" + CLEAN,
             CLEAN + ",,\n  \n",
+            CLEAN + "Total,,5.5\n",
             CLEAN.replaceAll("(.+)", ",$1,,"),
             CLEAN.replaceAll("(\\d)\n", "$1,\n"),
             CLEAN.replace("\n2", "\n\uFEFFid,name,sum\n2"))) {
@@ -83,7 +84,8 @@ final class FileVariantsTest {
   @Test
   void ambiguous_files_name_the_option_that_resolves_them() throws IOException {
     resolves(2, "csv", "Report\n" + CLEAN, "--skip", "1");
-    resolves(0, "csv", CLEAN + "Total,,5.5\n", "--skip-footer", "1");
+    resolves(2, "csv", CLEAN + ",,5.5\n", "--totals", "skip");
+    assertEquals(ROWS, rows(load("csv", CLEAN + ",,5.5\n", "--skip-footer", "1")));
     resolves(0, "csv", CLEAN.replace("José", " José "), "--trim");
     resolves(0, "tsv", CLEAN.replace(',', '\t').replace("José", "\"José\""), "--quotes");
     says(0, "--delimiter", load("csv", "a;b,c\n1;2,5\n"));

@@ -61,7 +61,7 @@ final class LoadInferenceTest {
     loads("n\n123.456.789\n", "read '123.456.789' as", "{'n':123456789}", "--decimal=comma");
     loads("n\n\"1,234,567\"\n\"2,000\"\n", "read '1,234,567' as", "{'n':1234567} {'n':2000}");
     loads("n\n\"1,234.5\"\n", "read '1,234.5' as 1234.5", "{'n':1234.5}");
-    loads("a;n\nx;12.345\n", "--decimal comma", "{'a':'x','n':12.345}");
+    expect(2, "--decimal comma", db.csv("a;n\nx;12.345\n"));
     loads("n\n1.23457E+11\n", "read '1.23457E+11' as", "{'n':123457000000}");
   }
 

@@ -17,7 +17,10 @@ const MORE_OPTIONS = [
   ["encoding", "Encoding", "Detect"],
   ["dates", "Order in dates", [["", "Detect"], ["dmy", "Day first"], ["mdy", "Month first"]]],
   ["decimal", "Decimal mark", [["", "Detect"], ["point", "Point"], ["comma", "Comma"]]],
+  ["first-year", "First year that two digits mean", "1969"],
   ["skip", "Lines to skip", "0"],
+  ["header-rows", "Rows in the header", "Detect"],
+  ["totals", "Totals and footers", [["", "Detect"], ["skip", "Leave out"], ["keep", "Load as data"]]],
   ["text", "Columns to keep as text", "zip,phone"],
   ["format", "Format", "Detect"],
   ["sheet", "Sheet of a workbook", "The first"],
@@ -25,6 +28,7 @@ const MORE_OPTIONS = [
   ["others", "Other options of varve load", "--skip-footer=1 --trim"],
   ["no-header", "The first line is data"],
   ["strict", "Stop at the first bad row"],
+  ["skip-unsupported", "Leave out SQLite's rules that cannot be kept"],
 ];
 
 /** The file on the server, or on its way there. */

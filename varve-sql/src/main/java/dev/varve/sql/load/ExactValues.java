@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Converts the values of files and of Arrow data for their columns: exactly, or not at all.
 ///
 /// A fraction becomes the nearest float, because no text or wider float could otherwise fill such a
-/// column. A time without an offset is in the session's zone. A date whose order of fields would be
-/// a guess is rejected, and so is one that is relative to the clock.
+/// column. A time without an offset is in the session's zone. A date whose order of fields or
+/// century would be a guess is rejected, and so is one that is relative to the clock.
 ///
 /// @param rounds whether a value that does not fit is rounded as SQL rounds it, and not rejected
 public record ExactValues(Zone zone, boolean rounds) implements TypeContext {
@@ -38,6 +38,10 @@ public record ExactValues(Zone zone, boolean rounds) implements TypeContext {
 
   /// Digits of a second beyond the microseconds, or a leap second.
   private static final Pattern UNHELD = Pattern.compile("\\d\\.\\d{6}0*[1-9]|:\\d\\d:60");
+
+  /// Text with digits, none of which are a whole year or a date such as `20260131`.
+  private static final Pattern NO_CENTURY =
+      Pattern.compile("(?=\\D*+\\d)(?:\\D|(?:\\d{6}|\\d{1,3})(?!\\d))*+");
 
   @Override
   public DateStyle dateStyle() {
@@ -114,6 +118,11 @@ public record ExactValues(Zone zone, boolean rounds) implements TypeContext {
     if (TimeArithmetic.isTemporal(to) && UNHELD.matcher(text).find()) {
       requireRounding(Values.describe(text) + " does not fit type " + to);
     }
+    if (to.isDateTime() && !startsWithYear(text) && NO_CENTURY.matcher(text).matches()) {
+      throw new SqlException(
+          SqlState.INVALID_DATETIME_FORMAT,
+          "the date " + Values.describe(text) + " is ambiguous; expected YYYY-MM-DD");
+    }
     if (to.kind() == Kind.DATE && text.contains(":")) {
       return assign(text, SqlType.NULL, SqlType.TIMESTAMP);
     }
@@ -123,6 +132,10 @@ public record ExactValues(Zone zone, boolean rounds) implements TypeContext {
       return instant.equals(assign(value, SqlType.NULL, SqlType.TIMESTAMPTZ)) ? value : instant;
     }
     return value;
+  }
+
+  private static boolean startsWithYear(String text) {
+    return text.length() > 4 && text.charAt(4) == '-' && Character.isDigit(text.charAt(2));
   }
 
   /// Unlike in a cast, a float keeps all its digits as a `numeric`.
