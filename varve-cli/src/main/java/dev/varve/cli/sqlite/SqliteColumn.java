@@ -50,6 +50,15 @@ final class SqliteColumn {
   /// The default, if it is of a kind that can be kept.
   @Nullable SqliteDefault defaultValue;
 
+  /// The collation in upper case.
+  String collation = SqliteCollations.BINARY;
+
+  /// The formula as Varve's SQL, if the column has one that can be kept.
+  @Nullable String formula;
+
+  /// The type, if something other than the values decides it.
+  @Nullable SqlType fixedType;
+
   /// Whether a timestamp was written in another zone than UTC.
   private boolean hasOffset;
 
@@ -135,9 +144,31 @@ final class SqliteColumn {
     return hasOffset && SqliteTimes.isTimestamp(type);
   }
 
+  /// Sets the collation, which only text can have.
+  void collate(String name) {
+    collation = name;
+    ofText = name.equals(SqliteCollations.BINARY) ? ofText : null;
+  }
+
+  /// Returns whether neither a declaration nor a value says anything about the type.
+  boolean isOpen() {
+    return declared.isEmpty() && !hasInteger && !hasReal && !hasText && !hasBlob;
+  }
+
+  /// Returns whether SQLite turns every number in the column into text.
+  boolean hasTextAffinity() {
+    return !declared.contains("INT") && declared.matches("(?s).*(CHAR|CLOB|TEXT).*");
+  }
+
+  /// Returns whether SQLite turns every integer in the column into a real.
+  boolean hasRealAffinity() {
+    return !declared.matches("(?s).*(INT|CHAR|CLOB|TEXT|BLOB).*")
+        && declared.matches("(?s).*(REAL|FLOA|DOUB).*");
+  }
+
   /// Returns whether a collation, in upper case, changes how the values compare.
-  boolean isAffectedBy(String collation) {
-    return !collation.equals("BINARY") && (hasText || type().equals(SqlType.TEXT));
+  boolean isAffectedBy(String name) {
+    return !name.equals(SqliteCollations.BINARY) && (hasText || type().equals(SqlType.TEXT));
   }
 
   /// Returns whether the values are of kinds that only text or bytes can hold together.
@@ -146,6 +177,9 @@ final class SqliteColumn {
   }
 
   SqlType type() {
+    if (fixedType != null) {
+      return fixedType;
+    }
     boolean isBoolean = declared.startsWith("BOOL");
     if (hasBlob || hasRawText) {
       return SqlType.BYTES;

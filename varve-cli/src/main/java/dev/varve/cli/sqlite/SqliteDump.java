@@ -19,15 +19,14 @@ import org.jspecify.annotations.Nullable;
 import org.sqlite.SQLiteErrorCode;
 
 /// Replays the output of SQLite's `.dump` in a temporary SQLite database, which knows its dialect.
-/// Only statements on tables are run: no pragma, no `ATTACH` and no trigger.
+/// Only statements on tables are run: no pragma and no `ATTACH`. Triggers are created last, so none
+/// fires.
 final class SqliteDump {
   private static final int STATEMENT_CHARS_MAX =
       (int) Math.min(256 << 20, Runtime.getRuntime().maxMemory() / 16);
   private static final Pattern FIRST_WORD = Pattern.compile("[A-Za-z]*");
   private static final Pattern TRIGGER =
-      Pattern.compile(
-          "(?i)CREATE\\s+(?:TEMP\\w*\\s+)?TRIGGER\\s+(?:IF NOT EXISTS\\s+)?"
-              + "(\"[^\"]*\"|'[^']*'|`[^`]*`|\\[[^]]*]|\\S+)");
+      Pattern.compile("(?i)CREATE\\s+(?:TEMP\\w*\\s+)?TRIGGER\\b");
   private static final Pattern TRIGGER_END = Pattern.compile("(?i);\\s*END\\s*$");
   private static final Pattern INTERNAL =
       Pattern.compile(
@@ -35,7 +34,11 @@ final class SqliteDump {
 
   private final Reader in;
   private final String name;
-  private final Consumer<String> notes;
+
+  /// Receives each statement that cannot be replayed.
+  private final Consumer<String> leftOut;
+
+  private final Map<Long, String> triggersByLine = new LinkedHashMap<>();
 
   /// The statement that creates each virtual table, by name.
   private final Map<String, String> virtualTables = new LinkedHashMap<>();
@@ -45,10 +48,10 @@ final class SqliteDump {
   private int ahead = -1;
   private boolean inTransaction;
 
-  SqliteDump(Reader in, String name, Consumer<String> notes) {
+  SqliteDump(Reader in, String name, Consumer<String> leftOut) {
     this.in = in;
     this.name = name;
-    this.notes = notes;
+    this.leftOut = leftOut;
   }
 
   interface Step {
@@ -59,19 +62,7 @@ final class SqliteDump {
   void replay(Connection target, Step progress) throws IOException, SQLException {
     for (String sql = next(); sql != null; sql = next()) {
       if (isForTarget(sql)) {
-        try (PreparedStatement statement = target.prepareStatement(sql)) {
-          statement.execute();
-        } catch (SQLException e) {
-          int code = e.getErrorCode();
-          if (code == SQLiteErrorCode.SQLITE_FULL.code
-              || code == SQLiteErrorCode.SQLITE_INTERRUPT.code) {
-            throw e;
-          }
-          if (code != SQLiteErrorCode.SQLITE_ERROR.code || !isDispensable(sql)) {
-            throw invalid(SqliteFile.reason(e));
-          }
-          notes.accept("warning: left out line " + firstLine + ": " + SqliteFile.reason(e));
-        }
+        run(target, sql);
       }
       progress.run();
     }
@@ -79,6 +70,26 @@ final class SqliteDump {
       throw invalid("the dump ends before its COMMIT, so it is incomplete");
     }
     declareVirtualTables(target);
+    for (Map.Entry<Long, String> trigger : triggersByLine.entrySet()) {
+      firstLine = trigger.getKey();
+      run(target, trigger.getValue());
+    }
+  }
+
+  private void run(Connection target, String sql) throws SQLException {
+    try (PreparedStatement statement = target.prepareStatement(sql)) {
+      statement.execute();
+    } catch (SQLException e) {
+      int code = e.getErrorCode();
+      if (code == SQLiteErrorCode.SQLITE_FULL.code
+          || code == SQLiteErrorCode.SQLITE_INTERRUPT.code) {
+        throw e;
+      }
+      if (code != SQLiteErrorCode.SQLITE_ERROR.code || !isDispensable(sql)) {
+        throw invalid(SqliteFile.reason(e));
+      }
+      leftOut.accept("line " + firstLine + ": " + SqliteFile.reason(e));
+    }
   }
 
   /// A dump writes a virtual table into the schema, and fills the tables that store it.
@@ -86,13 +97,13 @@ final class SqliteDump {
     List<SqliteToken> values = SqliteToken.split(SqliteToken.split(insert).getLast().text());
     List<String> texts =
         values.stream()
-            .filter(token -> token.kind() == SqliteToken.Kind.QUOTED)
+            .filter(token -> token.kind() == SqliteToken.Kind.STRING)
             .map(SqliteToken::text)
             .toList();
     if (texts.size() == 4 && texts.getLast().startsWith("CREATE VIRTUAL TABLE ")) {
       virtualTables.put(texts.get(1), texts.getLast());
     } else {
-      notes.accept("warning: left out line " + firstLine + ", which changes SQLite's own schema");
+      leftOut.accept("line " + firstLine + ", which changes SQLite's own schema");
     }
   }
 
@@ -113,7 +124,7 @@ final class SqliteDump {
 
   /// These hold no rows, and may need an application's own functions or collations.
   private static boolean isDispensable(String sql) {
-    return sql.matches("(?is)CREATE\\s+(INDEX|VIEW)\\b.*");
+    return sql.matches("(?is)CREATE\\s+(INDEX|UNIQUE|VIEW|TRIGGER)\\b.*");
   }
 
   private boolean isForTarget(String sql) {
@@ -125,9 +136,8 @@ final class SqliteDump {
       case "ROLLBACK" ->
           throw invalid("the dump ends in ROLLBACK, because SQLite could not read its database");
       case "CREATE", "INSERT", "REPLACE", "UPDATE", "DELETE", "DROP", "ALTER" -> {
-        Matcher trigger = TRIGGER.matcher(sql);
-        if (trigger.lookingAt()) {
-          notes.accept("left out the trigger " + trigger.group(1));
+        if (TRIGGER.matcher(sql).lookingAt()) {
+          triggersByLine.put(firstLine, sql);
           return false;
         }
         Matcher internal = INTERNAL.matcher(sql);

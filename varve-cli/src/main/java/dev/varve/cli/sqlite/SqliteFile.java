@@ -40,6 +40,10 @@ public final class SqliteFile implements AutoCloseable {
   private static final int WRITE_VERSION = 18;
 
   final Connection connection;
+
+  /// The statements of a dump that could not be replayed.
+  final List<String> leftOut = new ArrayList<>();
+
   private final InputFile input;
   private final boolean inMemory;
   private @Nullable RuntimeException stop;
@@ -150,7 +154,7 @@ public final class SqliteFile implements AutoCloseable {
       new SqliteDump(
               new BufferedReader(new InputStreamReader(input.stream(), UTF_8.newDecoder())),
               input.name(),
-              listener::note)
+              leftOut::add)
           .replay(
               connection,
               () -> {

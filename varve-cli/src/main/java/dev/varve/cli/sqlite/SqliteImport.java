@@ -10,6 +10,7 @@ import dev.varve.server.sql.FileLoader.Destination;
 import dev.varve.server.sql.FileLoader.Listener;
 import dev.varve.server.sql.FileLoader.Loaded;
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
 import dev.varve.sql.session.Session;
@@ -18,14 +19,14 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Loads all tables of a SQLite database or dump, or one of them.
@@ -37,7 +38,13 @@ public final class SqliteImport {
   private final TableLoad.Settings settings;
   private final Listener listener;
   private final Rejections rejections;
-  private final List<String> created = new ArrayList<>();
+  private final SqliteLosses losses;
+
+  /// The statements that drop what the load has created.
+  private final Deque<String> undo = new ArrayDeque<>();
+
+  /// A table whose values have been seen, and none stored.
+  private record Planned(SqliteTable table, TableLoader loader, long rows, boolean isNew) {}
 
   /// Prepares one load. If the settings name a table, only that is loaded.
   public SqliteImport(Destination destination, TableLoad.Settings settings, Listener listener) {
@@ -46,21 +53,17 @@ public final class SqliteImport {
     this.settings = settings;
     this.listener = listener;
     rejections = new Rejections(listener, settings.strict());
+    losses = new SqliteLosses(settings.skipsUnsupported(), listener::note);
   }
 
-  /// Runs the load. If it fails, it drops the tables that it created.
+  /// Runs the load. If it fails, it drops what it created.
+  ///
+  /// @throws UsageException if a rule cannot be kept, unless the settings accept that
   public List<Loaded> run(InputFile input) throws IOException {
     try (SqliteFile file = SqliteFile.open(input, listener)) {
       try {
-        SqliteSchema schema = new SqliteSchema(file, session, listener::note);
-        List<Loaded> outcome = new ArrayList<>();
-        for (Map.Entry<SqliteObject, String> table : choose(file, input.name()).entrySet()) {
-          if (outcome.isEmpty() || outcome.getLast().complete()) {
-            outcome.add(load(file, table.getKey(), table.getValue(), schema));
-          }
-        }
-        schema.complete();
-        created.clear();
+        List<Loaded> outcome = run(file, input.name());
+        undo.clear();
         return outcome;
       } catch (SQLException e) {
         throw file.failure(e);
@@ -70,27 +73,80 @@ public final class SqliteImport {
     }
   }
 
+  private List<Loaded> run(SqliteFile file, String name) throws IOException, SQLException {
+    List<SqliteObject> objects = SqliteObject.all(file);
+    SchemaChanges changes = new SchemaChanges(session, losses, listener::note);
+    SqliteSchema schema = new SqliteSchema(file, changes);
+    List<Planned> plans = new ArrayList<>();
+    for (Map.Entry<SqliteObject, String> table : choose(objects, name).entrySet()) {
+      plans.add(plan(file, table.getKey(), table.getValue()));
+    }
+    List<SqliteTable> tables = plans.stream().filter(Planned::isNew).map(Planned::table).toList();
+    tables.forEach(schema::add);
+    schema.planTables();
+    if (!tables.isEmpty()) {
+      file.leftOut.forEach(losses::add);
+    }
+    List<String> views =
+        schema.planViews(
+            objects.stream().filter(each -> each.isView() && settings.table() == null).toList());
+    losses.requireNone(name);
+
+    createCollations(tables, changes);
+    List<Loaded> outcome = new ArrayList<>();
+    for (Planned plan : plans) {
+      if (outcome.isEmpty() || outcome.getLast().complete()) {
+        outcome.add(load(file, plan, schema));
+      }
+    }
+    views.forEach(view -> undo.push("DROP VIEW IF EXISTS " + view + " CASCADE"));
+    // A preview has only some of the rows that a foreign key needs.
+    changes.apply(settings.limit() == Long.MAX_VALUE ? losses::add : _ -> {});
+    losses.requireNone(name);
+    return outcome;
+  }
+
+  private void createCollations(List<SqliteTable> tables, SchemaChanges changes) {
+    SqliteCollations.LOCALES.forEach((collation, locale) -> {
+      String name = SqliteCollations.name(collation);
+      boolean isUsed =
+          changes.mentions("COLLATE " + name)
+              || tables.stream()
+                  .flatMap(table -> table.definitions().stream())
+                  .anyMatch(sql -> sql.contains("COLLATE " + name));
+      if (isUsed && UserCollation.find(session.schema(), new Name(name, -1)) == null) {
+        session
+            .execute(
+                "CREATE COLLATION %s (provider = icu, locale = '%s', deterministic = false)"
+                    .formatted(name, locale))
+            .close();
+        undo.push("DROP COLLATION " + name);
+      }
+    });
+  }
+
   private void dropCreated() {
     try {
-      if (!created.isEmpty()) {
-        session.execute("DROP TABLE " + String.join(", ", created)).close();
+      for (; !undo.isEmpty(); undo.pop()) {
+        session.execute(undo.element()).close();
       }
     } catch (SqlException e) {
-      listener.error("drop " + String.join(", ", created) + " before you try again: " + e.reason());
+      listener.error("run " + String.join("; ", undo) + " before you try again: " + e.reason());
     }
   }
 
   /// Returns the target of each table to load.
-  private Map<SqliteObject, String> choose(SqliteFile file, String name) throws SQLException {
-    List<SqliteObject> objects = SqliteObject.all(file);
+  private Map<SqliteObject, String> choose(List<SqliteObject> objects, String name) {
     List<SqliteObject> tables = objects.stream().filter(SqliteObject::hasRows).toList();
     if (tables.isEmpty()) {
-      objects.forEach(this::leaveOut);
       throw new UsageException(name + " has no tables");
     }
     if (settings.table() != null) {
       SqliteObject table = find(objects, tables, settings.table(), name);
-      objects.stream().filter(object -> object.isTriggerOn(table)).forEach(this::leaveOut);
+      // An existing table has its own rules.
+      if (session.schema().findTable(session.schema().typedName(settings.table())) == null) {
+        objects.stream().filter(object -> object.isTriggerOn(table)).forEach(this::leaveOut);
+      }
       return Map.of(table, settings.table());
     }
     Map<SqliteObject, String> targets = new LinkedHashMap<>();
@@ -107,12 +163,21 @@ public final class SqliteImport {
       }
       targets.put(table, target);
     }
-    objects.stream().filter(object -> !object.hasRows()).forEach(this::leaveOut);
+    for (SqliteObject object : objects) {
+      String view = TableLoader.sqlName(object.name());
+      if (object.isView() && session.schema().findRelation(new Name(view, -1)) != null) {
+        throw new UsageException(
+            "%s exists already, so nothing was loaded; drop it to make way for %s"
+                .formatted(view, object.describe()));
+      } else if (!object.hasRows() && !object.isView()) {
+        leaveOut(object);
+      }
+    }
     return targets;
   }
 
   private void leaveOut(SqliteObject object) {
-    listener.note("left out " + object.describe());
+    losses.add(object.describe());
   }
 
   /// Returns the table of that name. A file's only table can be loaded under any other name.
@@ -163,37 +228,55 @@ public final class SqliteImport {
     return columns;
   }
 
-  private Loaded load(SqliteFile file, SqliteObject object, String target, SqliteSchema schema)
+  private Planned plan(SqliteFile file, SqliteObject object, String target)
       throws IOException, SQLException {
     String source = object.name();
     List<SqliteColumn> columns = columns(file, source);
-    if (!object.isTable()) {
-      listener.note(
-          "left out the %s index of %s, but not its rows"
-              .formatted(object.module(), object.describe()));
-    }
     Name name = session.schema().typedName(target);
     boolean isNew = session.schema().findTable(name) == null;
+    if (!object.isTable() && isNew) {
+      losses.add(
+          "the %s index of %s, but not its rows".formatted(object.module(), object.describe()));
+    }
     TableLoader loader =
         new TableLoader(session, target).keepReservedWords().limit(settings.limit());
-    try (SqliteRows rows = new SqliteRows(file, source, columns, listener, rejections)) {
-      rows.profile(columns);
-      loader.expect(columns.stream().map(column -> column.source).toList());
-      rows.targets = columns.stream().map(column -> target(source, column, loader)).toList();
-      List<String> names = rows.targets.stream().map(Column::name).toList();
+    loader.expect(columns.stream().map(column -> column.source).toList());
+    List<String> names =
+        columns.stream().map(column -> loader.addColumn(column.source, false)).toList();
+    SqliteTable table = new SqliteTable(source, name, columns, names, object.rules());
+    for (SqliteRule rule : table.rules(SqliteRule.Kind.COLLATION)) {
+      rule.columns.stream()
+          .map(table::indexOf)
+          .filter(index -> index >= 0)
+          .forEach(index -> columns.get(index).collate(rule.detail));
+    }
+    try (SqliteRows rows = new SqliteRows(file, source, -1, columns, listener, rejections)) {
+      return new Planned(table, loader, rows.profile(columns), isNew);
+    }
+  }
+
+  private Loaded load(SqliteFile file, Planned plan, SqliteSchema schema)
+      throws IOException, SQLException {
+    SqliteTable table = plan.table();
+    TableLoader loader = plan.loader();
+    loader.define(table.definitions());
+    List<SqliteColumn> stored =
+        table.columns().stream().filter(column -> column.formula == null).toList();
+    try (SqliteRows rows =
+        new SqliteRows(file, table.source(), plan.rows(), stored, listener, rejections)) {
+      rows.targets = stored.stream().map(column -> target(table, column, loader)).toList();
       ResumableRows resumable =
           new ResumableRows(
               TableLoad.records(destination), rows, settings.resume(), listener::note);
       long loaded =
           loader.load(
               rows.targets,
-              isNew ? key(columns, names) : List.of(),
+              plan.isNew() ? schema.key(table) : List.of(),
               settings.engine(),
               resumable,
               listener::note);
-      if (isNew && session.schema().findTable(name) != null) {
-        created.add(name.sql());
-        schema.add(new SqliteTable(source, name, columns, names, object.rules()));
+      if (plan.isNew()) {
+        undo.push("DROP TABLE IF EXISTS " + table.sql() + " CASCADE");
       }
       return new Loaded(
           loader.table(),
@@ -203,13 +286,13 @@ public final class SqliteImport {
     }
   }
 
-  private Column target(String source, SqliteColumn column, TableLoader loader) {
-    String name = loader.addColumn(column.source, false);
+  private Column target(SqliteTable table, SqliteColumn column, TableLoader loader) {
+    String name = table.names().get(table.columns().indexOf(column));
     SqlType type = loader.existingType(name);
     if (column.losesOffsets(type == null ? column.type() : type)) {
       listener.note(
           "warning: left out the UTC offsets of %s.%s, but not the instants"
-              .formatted(source, column.source));
+              .formatted(table.source(), column.source));
     }
     if (type == null && column.hasRawText) {
       listener.note(
@@ -220,19 +303,6 @@ public final class SqliteImport {
           "column %s of %s becomes %s because its values have several types"
               .formatted(name, loader.table(), column.type()));
     }
-    return new Column(name, type == null ? column.type() : type, 0)
-        .withNotNull(column.notNull && !column.hasNull);
-  }
-
-  /// SQLite allows NULL in a primary key. Such a key becomes a unique constraint.
-  private static List<String> key(List<SqliteColumn> columns, List<String> names) {
-    return columns.stream().anyMatch(column -> column.keyPosition > 0 && column.hasNull)
-        ? List.of()
-        : IntStream.range(0, columns.size())
-            .filter(i -> columns.get(i).keyPosition > 0)
-            .boxed()
-            .sorted(Comparator.comparingInt(i -> columns.get(i).keyPosition))
-            .map(names::get)
-            .toList();
+    return new Column(name, type == null ? column.type() : type, 0);
   }
 }

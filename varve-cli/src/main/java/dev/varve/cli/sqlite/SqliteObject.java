@@ -28,6 +28,10 @@ record SqliteObject(String name, String kind, String table, String sql) {
     return kind.equals("table");
   }
 
+  boolean isView() {
+    return kind.equals("view");
+  }
+
   boolean isTriggerOn(SqliteObject other) {
     return kind.equals("trigger") && SqliteToken.fold(table).equals(SqliteToken.fold(other.name));
   }

@@ -26,7 +26,7 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
   private final @Nullable Object[] row;
   private ResultSet result;
   private long done;
-  private long total = -1;
+  private final long total;
 
   /// The columns that the values are converted for.
   List<Column> targets = List.of();
@@ -34,15 +34,18 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
   long rejected;
   boolean complete = true;
 
+  /// @param total the number of rows, or -1 for the first reading
   SqliteRows(
       SqliteFile file,
       String table,
+      long total,
       List<SqliteColumn> columns,
       Listener listener,
       Rejections rejections)
       throws SQLException {
     this.file = file;
     this.table = table;
+    this.total = total;
     this.listener = listener;
     this.rejections = rejections;
     row = new Object[columns.size()];
@@ -55,15 +58,14 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
     result = query.executeQuery();
   }
 
-  /// Shows every value to its column, and rewinds.
-  void profile(List<SqliteColumn> columns) throws IOException {
+  /// Shows every value to its column, and returns the number of rows.
+  long profile(List<SqliteColumn> columns) throws IOException {
     while (advance()) {
       for (int i = 0; i < row.length; i++) {
         columns.get(i).observe(row[i]);
       }
     }
-    total = done;
-    rewind();
+    return done;
   }
 
   @Override

@@ -34,7 +34,7 @@ final class SqliteRule {
   final String name;
   final List<String> columns;
 
-  /// The condition of a check, or the name of a collation in upper case.
+  /// The condition of a check, a formula, or the name of a collation in upper case.
   String detail = "";
 
   /// The action of `ON CONFLICT` in upper case.
@@ -90,8 +90,8 @@ final class SqliteRule {
         SqliteToken list = kind == Kind.UNIQUE ? next : at(item, i + 2);
         SqliteRule rule =
             new SqliteRule(kind, name, isColumn || kind == Kind.CHECK ? own : names(list));
-        if (kind == Kind.CHECK) {
-          rule.detail = next.text().strip().replaceAll("\\s+", " ");
+        if (kind == Kind.CHECK || kind == Kind.FORMULA) {
+          rule.detail = next.text().strip();
         } else if (kind == Kind.COLLATION) {
           rule.detail = next.text().toUpperCase(Locale.ROOT);
         }

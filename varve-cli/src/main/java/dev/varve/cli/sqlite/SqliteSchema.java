@@ -1,22 +1,26 @@
 package dev.varve.cli.sqlite;
 
 import dev.varve.cli.sqlite.SqliteRule.Kind;
-import dev.varve.sql.session.Session;
+import dev.varve.cli.sqlite.SqliteView.Relation;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.SqlType;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.sqlite.SQLiteErrorCode;
 
-/// Gives newly loaded tables their defaults, counters, indexes and foreign keys. It builds each
-/// statement from names and literals, runs no SQL from the file, and reports what it leaves out.
+/// Plans the formulas, defaults, counters, constraints and indexes of new tables, and the views on
+/// them. It builds each statement from names and literals, and reports what it cannot keep.
 final class SqliteSchema {
   private final SqliteFile file;
   private final SchemaChanges changes;
@@ -25,24 +29,105 @@ final class SqliteSchema {
   /// The rules whose names are kept or reported already.
   private final Set<SqliteRule> handled = new HashSet<>();
 
-  SqliteSchema(SqliteFile file, Session session, Consumer<String> notes) {
+  SqliteSchema(SqliteFile file, SchemaChanges changes) {
     this.file = file;
-    changes = new SchemaChanges(session, notes);
+    this.changes = changes;
   }
 
   void add(SqliteTable table) {
     tables.put(SqliteToken.fold(table.source()), table);
   }
 
-  void complete() throws SQLException {
+  void planTables() throws SQLException {
     for (SqliteTable table : tables.values()) {
+      typeReferences(table);
+      SqliteFormulas.translate(table, changes);
       defaults(table);
-      new SqliteIndexes(file, changes, table, handled).create();
+      indexes(table).plan();
     }
     for (SqliteTable table : tables.values()) {
       foreignKeys(table);
       checks(table);
       table.rules().forEach(rule -> finish(table, rule));
+    }
+  }
+
+  private SqliteIndexes indexes(SqliteTable table) {
+    return new SqliteIndexes(file, changes, table, handled);
+  }
+
+  /// Returns the columns of the primary key that a table is created with.
+  List<String> key(SqliteTable table) throws SQLException {
+    return !indexes(table).hasPlainKey()
+        ? List.of()
+        : keyColumns(table).stream().map(table.names()::get).toList();
+  }
+
+  private static List<Integer> keyColumns(SqliteTable table) {
+    List<SqliteColumn> columns = table.columns();
+    return IntStream.range(0, columns.size())
+        .filter(i -> columns.get(i).keyPosition > 0)
+        .boxed()
+        .sorted(Comparator.comparingInt(i -> columns.get(i).keyPosition))
+        .toList();
+  }
+
+  /// Returns the new names of the views that can be kept.
+  List<String> planViews(List<SqliteObject> views) throws SQLException {
+    Map<String, Relation> known = new HashMap<>();
+    tables.forEach((name, table) -> {
+      Relation relation = new Relation(table.sql(), new LinkedHashMap<>());
+      for (int i = 0; i < table.columns().size(); i++) {
+        relation.columns().put(SqliteToken.fold(table.columns().get(i).source), table.term(i));
+      }
+      known.put(name, relation);
+    });
+    List<String> names = new ArrayList<>();
+    for (SqliteObject view : views) {
+      List<String> headings = ask("SELECT name FROM pragma_table_info(?)", view.name());
+      if (headings == null) {
+        changes.leaveOut(view.describe() + ", which SQLite cannot read either");
+      } else if (changes.translate(
+              view.describe(), () -> SqliteView.translate(view, headings, known))
+          instanceof SqliteView.Translated translated) {
+        known.put(SqliteToken.fold(view.name()), translated.relation());
+        names.add(translated.relation().sql());
+        changes.add(view.describe(), translated::create);
+      }
+    }
+    return names;
+  }
+
+  /// Returns the first column of a result, or null if the schema is faulty.
+  private @Nullable List<String> ask(String query, String parameter) throws SQLException {
+    try {
+      return column(file.rows(query, parameter), 0);
+    } catch (SQLException e) {
+      if (e.getErrorCode() != SQLiteErrorCode.SQLITE_ERROR.code) {
+        throw e;
+      }
+      return null;
+    }
+  }
+
+  /// Gives a column without a type or values the type of the key that it refers to.
+  private void typeReferences(SqliteTable table) throws SQLException {
+    for (List<String> row :
+        file.rows(
+            "SELECT \"table\", \"from\", \"to\", seq FROM pragma_foreign_key_list(?)",
+            table.source())) {
+      SqliteTable parent = tables.get(SqliteToken.fold(row.get(0)));
+      int from = table.indexOf(row.get(1));
+      if (parent != null && from >= 0 && table.columns().get(from).isOpen()) {
+        int to =
+            !row.get(2).isEmpty()
+                ? parent.indexOf(row.get(2))
+                : keyColumns(parent).stream()
+                    .skip(Long.parseLong(row.get(3)))
+                    .findFirst()
+                    .orElse(-1);
+        table.columns().get(from).fixedType = to < 0 ? null : parent.columns().get(to).type();
+      }
     }
   }
 
@@ -53,7 +138,7 @@ final class SqliteSchema {
       String alter =
           "ALTER TABLE %s ALTER COLUMN %s "
               .formatted(table.sql(), Parser.quote(table.names().get(i)));
-      String subject = table.source() + "." + column.source;
+      String subject = table.path(column);
       SqliteDefault value = column.defaultValue;
       boolean counts =
           singleKey
@@ -66,16 +151,17 @@ final class SqliteSchema {
         if (last == Long.MAX_VALUE) {
           changes.leaveOut("the counter of " + subject);
         } else {
-          var _ = changes.attempt("the counter of " + subject, () -> alter + identity);
+          changes.add("the counter of " + subject, () -> alter + identity);
         }
       }
       if (value != null && !counts) {
-        var _ =
-            changes.attempt(
-                "the default of " + subject,
-                () -> alter + "SET DEFAULT " + value.sql(column.type()));
-      } else if (!column.defaultSql.isEmpty() && !column.defaultSql.equalsIgnoreCase("null")) {
-        changes.leaveOut("the default of " + subject + ": " + column.defaultSql);
+        changes.add(
+            "the default of " + subject, () -> alter + "SET DEFAULT " + value.sql(column.type()));
+      } else if (!counts
+          && !column.defaultSql.isEmpty()
+          && !column.defaultSql.equalsIgnoreCase("null")) {
+        changes.leaveOut(
+            "the default of " + subject + ": " + SqliteLosses.brief(column.defaultSql));
       }
     }
   }
@@ -98,6 +184,10 @@ final class SqliteSchema {
     for (List<String> row : file.rows(query, table.source())) {
       keys.computeIfAbsent(row.getFirst(), _ -> new ArrayList<>()).add(row);
     }
+    List<String> broken =
+        Objects.requireNonNullElse(
+            ask("SELECT DISTINCT fkid FROM pragma_foreign_key_check(?)", table.source()),
+            List.of());
     // The pragma numbers the keys from the last that was declared.
     Iterator<SqliteRule> rules = table.rules(Kind.FOREIGN_KEY).iterator();
     for (List<List<String>> key : keys.values()) {
@@ -111,13 +201,15 @@ final class SqliteSchema {
       SqliteRule rule = rules.next();
       handled.add(rule);
       if (parent == null || from == null || to == null) {
-        changes.leaveOut(subject);
+        changes.leaveOut(subject + ", whose target is not loaded");
+      } else if (broken.contains(first.getFirst())) {
+        changes.leaveOut(subject + ", which some rows violate");
       } else {
-        var _ =
-            changes.addConstraint(
-                subject,
-                table,
-                rule.name,
+        changes.addConstraint(
+            subject,
+            table,
+            rule.name,
+            () ->
                 "FOREIGN KEY %s REFERENCES %s %s ON UPDATE %s ON DELETE %s %s"
                     .formatted(from, parent.sql(), to, first.get(4), first.get(5), rule.deferral));
       }
@@ -125,15 +217,18 @@ final class SqliteSchema {
   }
 
   private void checks(SqliteTable table) {
-    List<SqliteRule> checks = table.rules(Kind.CHECK);
-    handled.addAll(checks);
-    if (!checks.isEmpty()) {
-      changes.leaveOut(
-          checks.stream()
-              .map(rule -> (rule.name + " (" + rule.detail + ")").strip())
-              .collect(
-                  Collectors.joining(
-                      ", ", "the CHECK constraints of " + table.source() + ": ", "")));
+    for (SqliteRule rule : table.rules(Kind.CHECK)) {
+      handled.add(rule);
+      changes.addConstraint(
+          "the CHECK constraint of %s (%s)"
+              .formatted(table.source(), SqliteLosses.brief(rule.detail)),
+          table,
+          rule.name,
+          () ->
+              "CHECK ("
+                  + SqliteExpression.translate(SqliteToken.split(rule.detail), table, 0)
+                      .asCondition()
+                  + ")");
     }
   }
 
@@ -143,18 +238,14 @@ final class SqliteSchema {
     int index = rule.columns.isEmpty() ? -1 : table.indexOf(rule.columns.getFirst());
     SqliteColumn column = index < 0 ? null : table.columns().get(index);
     if (rule.kind == Kind.PRIMARY_KEY && table.keyHasNull()) {
-      changes
-          .notes()
-          .accept(
-              "the primary key of %s becomes a unique constraint because it holds NULL"
-                  .formatted(table.source()));
+      changes.note(
+          "the primary key of %s becomes a unique constraint because it holds NULL"
+              .formatted(table.source()));
     } else if (column != null) {
-      String path = table.source() + "." + column.source;
-      if (rule.kind == Kind.COLLATION && column.isAffectedBy(rule.detail)) {
-        changes.leaveOut(
-            "the collation " + rule.detail + " of " + path + " in comparisons and sorting");
-      } else if (rule.kind == Kind.FORMULA) {
-        changes.leaveOut("the formula of " + path + ", but not its values");
+      if (rule.kind == Kind.COLLATION
+          && column.isAffectedBy(rule.detail)
+          && !(SqliteCollations.isKnown(rule.detail) && column.type().equals(SqlType.TEXT))) {
+        changes.leaveOut("the collation " + rule.detail + " of " + table.path(column));
       } else if (rule.kind == Kind.NOT_NULL && column.hasNull) {
         changes.leaveOut(subject + " because it holds NULL");
       }
@@ -163,22 +254,10 @@ final class SqliteSchema {
       changes.leaveOut("ON CONFLICT " + rule.onConflict + " of " + subject);
     }
     if (!rule.name.isEmpty() && !handled.contains(rule)) {
-      String current =
-          rule.kind == Kind.PRIMARY_KEY
-              ? table.target().text() + "_pkey"
-              : rule.kind == Kind.NOT_NULL && index >= 0
-                  ? changes
-                      .session()
-                      .schema()
-                      .table(table.target())
-                      .columns()
-                      .get(index)
-                      .notNullName()
-                  : null;
-      if (current == null) {
-        changes.leaveOut("the name " + rule.name + " of " + subject);
+      if (rule.kind == Kind.PRIMARY_KEY || (rule.kind == Kind.NOT_NULL && index >= 0)) {
+        changes.rename(table, index, rule);
       } else {
-        changes.rename(table, current, rule);
+        changes.note("left out the name " + rule.name + " of " + subject);
       }
     }
   }

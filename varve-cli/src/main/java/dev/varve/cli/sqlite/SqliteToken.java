@@ -3,14 +3,23 @@ package dev.varve.cli.sqlite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/// A word, quoted text, sign or whole parenthesis of SQLite's dialect.
+/// A word, number, quoted text, sign or whole parenthesis of SQLite's dialect.
 ///
 /// @param text the token without its quotes or outer parentheses
 record SqliteToken(Kind kind, String text) {
+  /// A number, or an operator of several signs.
+  private static final Pattern COMPOUND =
+      Pattern.compile(
+          "(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?(?![\\w$])|->>|->|[<>!=]=|<>|<<|>>|\\|\\|");
+
   enum Kind {
     BARE,
+    /// A name in quotes or brackets.
     QUOTED,
+    STRING,
     GROUP
   }
 
@@ -31,7 +40,9 @@ record SqliteToken(Kind kind, String text) {
       } else if (isQuote(c)) {
         String inner = sql.substring(at + 1, Math.max(at + 1, end - 1));
         tokens.add(
-            new SqliteToken(Kind.QUOTED, c == '[' ? inner : inner.replace("" + c + c, "" + c)));
+            new SqliteToken(
+                c == '\'' ? Kind.STRING : Kind.QUOTED,
+                c == '[' ? inner : inner.replace("" + c + c, "" + c)));
       } else if (c > ' ' && !sql.startsWith("--", at) && !sql.startsWith("/*", at)) {
         tokens.add(new SqliteToken(Kind.BARE, sql.substring(at, end)));
       }
@@ -71,6 +82,12 @@ record SqliteToken(Kind kind, String text) {
         end = after(sql, String.valueOf(c), end + 1);
       }
       return end;
+    }
+    if (c > ' ' && !Character.isLetter(c)) {
+      Matcher compound = COMPOUND.matcher(sql).region(start, sql.length());
+      if (compound.lookingAt()) {
+        return compound.end();
+      }
     }
     while (end < sql.length() && isInWord(sql.charAt(end))) {
       end++;

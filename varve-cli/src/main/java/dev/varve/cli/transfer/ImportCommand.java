@@ -51,12 +51,21 @@ final class ImportCommand implements Callable<Integer> {
   /// A shorter file may be an export that was cut off.
   private static final int MAGIC_BYTES = 8;
 
+  private static final String ONLY_SQLITE = "--skip-unsupported is only for SQLite files";
+
   private final VarveCommand root;
 
   @Option(
       names = "--compact",
       description = "For a recording: keep no copy of decoded messages in the column raw.")
   private boolean compact;
+
+  @Option(
+      names = "--skip-unsupported",
+      description =
+          "For a SQLite database: load it without the rules, views and triggers that cannot be"
+              + " kept.")
+  private boolean skipsUnsupported;
 
   @Option(
       names = "--overwrite",
@@ -111,6 +120,14 @@ final class ImportCommand implements Callable<Integer> {
     if (compact && (standard || RecordingImport.find(path).files().isEmpty())) {
       throw new UsageException("--compact is only for MCAP files and ROS bags");
     }
+    if (skipsUnsupported
+        && (product != null
+            || (!standard
+                && Files.exists(path)
+                && (!RedisImport.find(path).isEmpty()
+                    || !RecordingImport.find(path).files().isEmpty())))) {
+      throw new UsageException(ONLY_SQLITE);
+    }
     if (product != null) {
       return staged(access, target -> fromProduct(target, product, path));
     }
@@ -152,6 +169,9 @@ final class ImportCommand implements Callable<Integer> {
       throws IOException {
     String name = file.equals(ExportCommand.STANDARD_STREAM) ? InputFile.STANDARD_INPUT : file;
     Signature signature = Signature.of(in);
+    if (skipsUnsupported && !isSqlite(signature) && signature != Signature.ZIP) {
+      throw new UsageException(ONLY_SQLITE);
+    }
     if (signature == Signature.RDB) {
       checkNoOptions("RDB");
       return staged(access, target -> RedisImport.run(in, name, target, root.console()));
@@ -163,7 +183,9 @@ final class ImportCommand implements Callable<Integer> {
             && regular != null
             && hasTables(regular, InputFile.Choice.of(null)))) {
       checkNoOptions(isSqlite(signature) ? "SQLite" : "MCAP, ROS bag or zip");
-      TableLoading loading = TableLoading.withDefaults(root, access);
+      TableLoading loading =
+          TableLoading.withDefaults(
+              root, access, skipsUnsupported ? new String[] {"--skip-unsupported"} : new String[0]);
       return regular == null ? loading.run(name, in) : loading.run(regular);
     }
     if (signature != null && signature != Signature.VARVE) {

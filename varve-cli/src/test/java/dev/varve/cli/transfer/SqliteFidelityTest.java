@@ -14,11 +14,12 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A SQLite import keeps each value and rule, or says what it did not keep.
+/// A SQLite import keeps each value and rule, or stops until the user accepts its loss.
 final class SqliteFidelityTest {
   @AutoClose private final Loads loads = new Loads();
   @TempDir private Path directory;
@@ -39,6 +40,22 @@ final class SqliteFidelityTest {
       expect(0, note, ran);
     }
     assertEquals(notes.length > 0, ran.err().matches("(?s).*(left out|warning).*"), ran::toString);
+    return ran;
+  }
+
+  /// Checks that nothing is stored until the option accepts each loss.
+  private Ran importedWithout(String statements, String... losses)
+      throws IOException, SQLException {
+    String file = database(statements);
+    Ran stopped = loads.run("import", file);
+    expect(2, "--skip-unsupported", stopped);
+    assertEquals(
+        "", loads.sql("SHOW TABLES; SELECT 1 FROM pg_collation WHERE collname LIKE 'sqlite%'"));
+    Ran ran = loads.run("import", file, "--skip-unsupported");
+    for (String loss : losses) {
+      expect(2, loss, stopped);
+      expect(0, "left out " + loss, ran);
+    }
     return ran;
   }
 
@@ -116,15 +133,14 @@ final class SqliteFidelityTest {
 
   @Test
   void a_default_is_kept_like_a_value() throws Exception {
-    imported(
+    importedWithout(
         """
         CREATE TABLE t (a TIME DEFAULT '10:00+02:00', b DATETIME DEFAULT '2020-01-02 10:00+02:00',
           c DATE DEFAULT '2020-01-02 10:00', d TEXT DEFAULT TRUE, e TEXT DEFAULT 007,
           f DATE DEFAULT 'today', g DATETIME DEFAULT CURRENT_DATE, h BLOB DEFAULT x'00ff');
         INSERT INTO t (a, b, c, f, g) VALUES ('09:00', NULL, '2020-01-01', NULL, '2020-01-01 00:00Z');
         """,
-        "left out the UTC offsets of t.b",
-        "left out the default of t.f");
+        "the default of t.f");
     assertEquals(
         "{'a':'10:00:00+02','b':'2020-01-02 08:00:00+00','c':'2020-01-02 10:00:00','d':'1',"
             + "'e':'7','f':null,'g':'00:00:00','h':'\\\\x00ff'}",
@@ -140,22 +156,29 @@ final class SqliteFidelityTest {
         CREATE UNIQUE INDEX one_a ON t (a COLLATE NOCASE DESC);
         INSERT INTO t VALUES ('ann', 'b', 'c', 1), ('é', 'B', 'é', 1), ('É', 'b ', 'É', 2);
         """);
-    rejects("INSERT INTO t VALUES ('ANN', 'x', 'x', 1)", "one_a_nocase");
+    rejects("INSERT INTO t VALUES ('ANN', 'x', 'x', 1)", "one_a");
     rejects("INSERT INTO t VALUES ('x', 'b  ', 'x', 1)", "23505");
     rejects("INSERT INTO t VALUES ('x', 'x', 'C', 1)", "23505");
   }
 
   @Test
-  void a_collation_that_is_not_kept_is_named() throws Exception {
+  void a_column_keeps_its_collation() throws Exception {
     imported(
         """
-        CREATE TABLE t (a TEXT COLLATE "nocase" UNIQUE, b TEXT COLLATE  BINARY);
+        CREATE TABLE t (a TEXT COLLATE "nocase" UNIQUE, b TEXT COLLATE  BINARY, r COLLATE RTRIM);
         CREATE INDEX by_b ON t (b COLLATE RTRIM);
         CREATE TABLE c (a REFERENCES t (a));
-        INSERT INTO t VALUES ('a', 'b');
-        """,
-        "left out the collation NOCASE of t.a in comparisons and sorting",
-        "left out the collation RTRIM of t.b in the index by_b");
+        INSERT INTO t VALUES ('a', 'b', 'r  '), ('é', 'b', ''), ('É', 'b', ''), ('_', 'b', ''), ('B', 'b', '');
+        CREATE TABLE k (a TEXT COLLATE NOCASE, PRIMARY KEY (a COLLATE BINARY));
+        INSERT INTO k VALUES ('a'), ('A');
+        """);
+    assertEquals(
+        "{'a':'_'} {'a':'a'} {'a':'B'} {'a':'É'} {'a':'é'}",
+        loads.sql("SELECT a FROM t ORDER BY a"));
+    assertEquals("{'a':'a'}", loads.sql("SELECT a FROM t WHERE a = 'A' AND r = 'r' AND b <> 'B'"));
+    assertEquals("{'count':2}", loads.sql("SELECT count(*) FROM k WHERE a = 'a'"));
+    rejects("INSERT INTO k VALUES ('A')", "23505");
+    var _ = loads.sql("INSERT INTO c VALUES ('A')");
     rejects("INSERT INTO t VALUES ('A')", "23505");
     rejects("INSERT INTO c VALUES ('z')", "23503");
   }
@@ -214,37 +237,138 @@ final class SqliteFidelityTest {
   }
 
   @Test
-  void conflict_clauses_checks_and_keys_with_null_are_named() throws Exception {
+  void conflict_clauses_and_keys_with_null_are_named() throws Exception {
     Ran ran =
-        imported(
+        importedWithout(
             """
             CREATE TABLE t (a TEXT PRIMARY KEY ON CONFLICT REPLACE, b NOT NULL ON CONFLICT IGNORE,
               c UNIQUE ON CONFLICT ABORT CONSTRAINT small CHECK (c < 9), UNIQUE (b, c) ON CONFLICT FAIL);
             INSERT INTO t VALUES (NULL, 1, 1);
             """,
-            "left out ON CONFLICT REPLACE of the primary key of t (a)",
-            "left out ON CONFLICT IGNORE of the NOT NULL constraint of t (b)",
-            "left out ON CONFLICT FAIL of the unique key of t (b, c)",
-            "left out the CHECK constraints of t: small (c < 9)",
-            "the primary key of t becomes a unique constraint because it holds NULL");
+            "ON CONFLICT REPLACE of the primary key of t (a)",
+            "ON CONFLICT IGNORE of the NOT NULL constraint of t (b)",
+            "ON CONFLICT FAIL of the unique key of t (b, c)");
+    expect(0, "the primary key of t becomes a unique constraint because it holds NULL", ran);
+    rejects("INSERT INTO t VALUES ('a', 2, 9)", "small");
     assertFalse(ran.err().contains("ABORT"), ran::toString);
   }
 
   @Test
   void a_virtual_table_keeps_its_own_rows() throws Exception {
-    imported(
+    importedWithout(
         """
         CREATE VIRTUAL TABLE t USING fts5(body); INSERT INTO t VALUES ('some words');
         CREATE VIRTUAL TABLE words USING fts5(body, content = 't');
         """,
-        "left out the fts5 index of the virtual table t, but not its rows",
-        "left out the virtual table words");
+        "the fts5 index of the virtual table t, but not its rows",
+        "the virtual table words");
     assertEquals("{'body':'some words'}", loads.take());
     assertEquals("", loads.sql("SHOW TABLES"));
   }
 
   @Test
-  void a_dump_has_its_virtual_tables_too() {
+  void checks_keep_their_meaning() throws Exception {
+    imported(
+        """
+        CREATE TABLE t (n INTEGER CHECK (n >= 0 -- no debts
+          AND typeof(n) = 'integer'), state TEXT CHECK (state IN ("new", 'a  b')),
+          done BOOLEAN CHECK (done IN (0, 1)), mail TEXT CHECK (mail LIKE '%@EXAMPLE.org'),
+          zip TEXT CHECK (zip GLOB '[0-9][0-9]*'), since DATE CHECK (since >= '2000-01-01'), until DATE,
+          doc JSON CHECK (json_valid(doc)), CHECK (t.since <= until), CHECK (10 / n <> 5));
+        INSERT INTO t VALUES (0, 'a  b', 1, 'a@example.ORG', '01x', '2020-01-01', '2020-01-02', '{}');
+        """);
+    for (String change :
+        List.of(
+            "n = -1",
+            "n = 2",
+            "state = 'a b'",
+            "mail = 'a@b'",
+            "zip = '1x'",
+            "since = '1999-12-31'",
+            "until = '2019-01-01'")) {
+      rejects("UPDATE t SET " + change, "23514");
+    }
+  }
+
+  @Test
+  void formulas_and_computed_defaults_are_kept() throws Exception {
+    imported(
+        """
+        CREATE TABLE t (twice AS (total * 2), n INTEGER DEFAULT (1 + 2), price REAL DEFAULT -1e1,
+          total REAL GENERATED ALWAYS AS (n * price) STORED, name TEXT DEFAULT "none",
+          tag TEXT AS (upper(name) || n) COLLATE NOCASE UNIQUE, at INT DEFAULT (strftime('%s', 'now')));
+        INSERT INTO t (n, price, name) VALUES (2, 1.5, 'é');
+        """);
+    assertEquals(
+        "{'twice':6,'total':3,'tag':'é2','dated':true}"
+            + " {'twice':-60,'total':-30,'tag':'NONE3','dated':true}",
+        loads.sql(
+            "INSERT INTO t DEFAULT VALUES; SELECT twice::int, total::int, tag, at > 1700000000 AS"
+                + " dated FROM t ORDER BY n"));
+  }
+
+  @Test
+  void partial_indexes_and_those_on_expressions_are_kept() throws Exception {
+    imported(
+        """
+        CREATE TABLE t (mail TEXT, n INT, gone BOOLEAN);
+        CREATE UNIQUE INDEX one_mail ON t (lower(mail) DESC, n + 1) WHERE gone = 0;
+        INSERT INTO t VALUES ('Ada', 1, 0), ('ada', 1, 1);
+        """);
+    rejects("INSERT INTO t VALUES ('ADA', 1, false)", "one_mail");
+    var _ = loads.sql("INSERT INTO t VALUES ('ADA', 1, true), ('ADA', 2, false)");
+  }
+
+  @Test
+  void views_keep_their_meaning() throws Exception {
+    imported(
+        """
+        CREATE TABLE p (id INTEGER PRIMARY KEY, "Full Name" TEXT COLLATE NOCASE);
+        CREATE TABLE c (p REFERENCES p, n INT);
+        CREATE TABLE empty (p REFERENCES p);
+        INSERT INTO p VALUES (1, 'a'), (2, 'A'), (3, 'b'); INSERT INTO c VALUES (1, 3), (2, 4);
+        CREATE VIEW sums AS SELECT lower(x."Full Name") name, sum(n) / 2 AS half, count(*)
+          FROM p x LEFT JOIN c ON c.p = x.id GROUP BY 1 HAVING count(*) > 0;
+        CREATE VIEW top (who, half, n) AS SELECT s.* FROM sums AS s ORDER BY half LIMIT 2;
+        """);
+    assertEquals(
+        "{'who':'b','half':null,'n':1} {'who':'a','half':3,'n':2}", loads.sql("TABLE top"));
+  }
+
+  @Test
+  void a_rule_without_an_exact_equivalent_stops_the_import() throws Exception {
+    importedWithout(
+        """
+        CREATE TABLE t (a TEXT COLLATE NOCASE CHECK (hex(a) <> ''), b AS (printf('%d', a)),
+          c DEFAULT (random()), d REFERENCES absent);
+        CREATE INDEX by_hex ON t (hex(a));
+        CREATE VIEW v AS SELECT a FROM t UNION SELECT 1;
+        CREATE TRIGGER g AFTER INSERT ON t BEGIN SELECT 1; END;
+        INSERT INTO t (a) VALUES ('7');
+        """,
+        "the CHECK constraint of t (hex(a) <> ''): the function hex",
+        "the formula of t.b",
+        "the default of t.c",
+        "the foreign key from t to absent",
+        "the index by_hex",
+        "the view v",
+        "the trigger g");
+    assertEquals("{'b':'7'}", loads.sql("SELECT b FROM t"));
+  }
+
+  @Test
+  void a_rule_that_the_rows_break_leaves_nothing_behind() throws Exception {
+    importedWithout(
+        """
+        PRAGMA ignore_check_constraints = ON;
+        CREATE TABLE t (a TEXT COLLATE NOCASE, n INT CHECK (n > 0)); INSERT INTO t VALUES ('a', 0);
+        CREATE VIEW one AS SELECT 1 AS n;
+        """,
+        "the CHECK constraint of t (n > 0)");
+  }
+
+  @Test
+  void a_dump_has_its_virtual_tables_too() throws IOException {
     String dump =
         """
         PRAGMA foreign_keys=OFF;
@@ -258,7 +382,14 @@ final class SqliteFidelityTest {
         PRAGMA writable_schema=OFF;
         COMMIT;
         """;
-    expect(0, "left out the virtual table v", loads.run(dump.getBytes(UTF_8), "sql"));
+    expect(2, "--skip-unsupported", loads.run(dump.getBytes(UTF_8), "sql"));
+    expect(
+        0,
+        "left out the virtual table v",
+        loads.run(
+            "import",
+            Files.writeString(directory.resolve("dump"), dump).toString(),
+            "--skip-unsupported"));
     assertEquals("{'body':'some words'}", loads.take());
     assertEquals("", loads.sql("SHOW TABLES"));
   }
@@ -272,7 +403,8 @@ final class SqliteFidelityTest {
             CREATE TRIGGER mine AFTER INSERT ON T BEGIN SELECT 1; END;
             CREATE TRIGGER other INSTEAD OF INSERT ON v BEGIN SELECT 1; END;
             """);
-    Ran ran = loads.run("load", file, "--table=t");
+    expect(2, "the trigger mine", loads.run("load", file, "--table=t"));
+    Ran ran = loads.run("load", file, "--table=t", "--skip-unsupported");
     expect(0, "left out the trigger mine", ran);
     assertFalse(ran.err().contains("other"), ran::toString);
     expect(2, "the view v cannot be loaded", loads.run("load", file, "--table=v"));

@@ -40,22 +40,24 @@ final class SqliteImportTest {
       INSERT INTO sqlite_sequence VALUES ('Parts', 9);
       CREATE INDEX by_price ON Parts (price DESC, name);
       CREATE VIEW cheap AS SELECT * FROM Parts;
-      CREATE TRIGGER touch AFTER UPDATE ON Parts BEGIN SELECT CASE 1 WHEN 1 THEN 2 END; SELECT 1; END;
       """;
+  private static final String TRIGGER =
+      "CREATE TRIGGER touch AFTER INSERT ON Parts BEGIN SELECT CASE 1 WHEN 1 THEN 2 END; DELETE"
+          + " FROM Parts; END;";
 
   @AutoClose private final Loads loads = new Loads();
   @TempDir private Path directory;
 
-  private Ran dump(String statements) throws IOException {
+  private Ran dump(String statements, String... options) throws IOException {
+    String file = Files.writeString(directory.resolve("dump"), START + statements).toString();
     return loads.run(
-        "import", Files.writeString(directory.resolve("dump"), START + statements).toString());
+        Stream.concat(Stream.of("import", file), Stream.of(options)).toArray(String[]::new));
   }
 
   private void checkShop(Ran ran) {
     expect(0, "loaded 2 rows into table order_lines", ran);
-    for (String left : List.of("view cheap", "trigger touch", "CHECK constraints of Order Lines")) {
-      expect(0, "left out the " + left, ran);
-    }
+    assertEquals("{'count':2}", loads.sql("SELECT count(*) FROM cheap"));
+    expect(2, "23514", loads.run("sql", "UPDATE order_lines SET n = 0"));
     assertFalse(ran.err().contains("warning"), ran::toString);
     assertEquals(
         "{'id':1,'name':'it's','price':1.1,'sold':true,'made':'2026-01-31 10:00:00','due':'soon',"
@@ -81,6 +83,15 @@ final class SqliteImportTest {
     Path zip =
         Files.write(directory.resolve("a.zip"), Packed.zip("a.sql", Files.readAllBytes(file)));
     expect(2, "exists already", loads.run("import", zip.toString()));
+  }
+
+  @Test
+  void the_trigger_of_a_dump_is_named_and_never_fires() throws IOException {
+    String statements =
+        SHOP.replace("INSERT INTO Parts VALUES (2", TRIGGER + "INSERT INTO Parts VALUES (2")
+            + "COMMIT;";
+    expect(2, "the trigger touch", dump(statements));
+    checkShop(dump(statements, "--skip-unsupported"));
   }
 
   @Test
@@ -119,13 +130,12 @@ final class SqliteImportTest {
   }
 
   @Test
-  void rows_that_break_a_foreign_key_are_kept_without_it() throws IOException {
-    expect(
-        0,
-        "warning: left out the foreign key from c to p",
-        dump(
-            "CREATE TABLE p (k TEXT PRIMARY KEY); INSERT INTO p VALUES (NULL);"
-                + " CREATE TABLE c (k REFERENCES p (k)); INSERT INTO c VALUES ('x'); COMMIT;"));
+  void rows_that_break_a_foreign_key_are_kept_without_it_on_request() throws IOException {
+    String statements =
+        "CREATE TABLE p (k TEXT PRIMARY KEY); INSERT INTO p VALUES (NULL);"
+            + " CREATE TABLE c (k REFERENCES p (k)); INSERT INTO c VALUES ('x'); COMMIT;";
+    expect(2, "which some rows violate", dump(statements));
+    expect(0, "left out the foreign key from c to p", dump(statements, "--skip-unsupported"));
     assertEquals("{'k':null} {'k':'x'}", loads.sql("TABLE p; TABLE c"));
   }
 
@@ -133,9 +143,9 @@ final class SqliteImportTest {
   void damaged_dumps_cause_no_internal_error() throws IOException {
     Random random = new Random(1);
     for (int round = 0; round < Samples.size(6, 400); round++) {
-      StringBuilder text = new StringBuilder(SHOP + "COMMIT;");
+      StringBuilder text = new StringBuilder(SHOP + TRIGGER + "COMMIT;");
       text.setCharAt(random.nextInt(text.length()), "'\"[;-/*( 0".charAt(random.nextInt(10)));
-      Ran ran = dump(text.toString());
+      Ran ran = dump(text.toString(), "--skip-unsupported");
       assertFalse(ran.err().contains("internal error"), ran::toString);
       var _ = loads.sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public");
     }

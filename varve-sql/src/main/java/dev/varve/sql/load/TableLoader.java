@@ -59,6 +59,7 @@ public final class TableLoader {
   private long loaded;
   private long committed;
   private boolean keepsReservedWords;
+  private List<String> declared = List.of();
 
   /// Starts again at 1 after a rejected row, which costs the work on the rest of its batch.
   private int batchRows = BATCH_ROWS;
@@ -94,6 +95,12 @@ public final class TableLoader {
   public TableLoader keepReservedWords() {
     keepsReservedWords = true;
     return this;
+  }
+
+  /// Gives a new table these definitions of columns, which may include generated ones, in place of
+  /// the names and types of the loaded columns.
+  public void define(List<String> definitions) {
+    declared = List.copyOf(definitions);
   }
 
   /// Announces headings before they are added, so that no reserved word takes the name of one.
@@ -215,9 +222,12 @@ public final class TableLoader {
     Name stagingName = new Name(destination.schema(), destination.text() + " (loading)", -1);
     String staging = stagingName.sql();
     String definitions =
-        columns.stream()
-            .map(c -> Parser.quote(c.name()) + " " + c.type() + (c.notNull() ? " NOT NULL" : ""))
-            .collect(Collectors.joining(", "));
+        !declared.isEmpty()
+            ? String.join(", ", declared)
+            : columns.stream()
+                .map(
+                    c -> Parser.quote(c.name()) + " " + c.type() + (c.notNull() ? " NOT NULL" : ""))
+                .collect(Collectors.joining(", "));
     String constraint =
         key.isEmpty()
             ? ""

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.io.ByteArrayOutputStream;
 import java.text.Normalizer;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -74,6 +75,12 @@ final class TextOrder {
 
   private boolean skipsPunctuation;
 
+  /// Whether the order is that of SQLite's `NOCASE`: by code point, with ASCII in lower case.
+  private boolean foldsAscii;
+
+  /// Whether the order is that of SQLite's `RTRIM`: by code point, without trailing spaces.
+  private boolean trimsSpaces;
+
   /// Reads a locale such as `de_DE.utf8`, `und-u-ks-level2` or `en@colNumeric=yes`.
   TextOrder(String locale) {
     String[] halves = locale.toLowerCase(Locale.ROOT).split("-u-|@", 2);
@@ -110,6 +117,13 @@ final class TextOrder {
         }
         phonebook = !value.equals("standard");
       }
+      case "x" -> {
+        if (!value.matches("nocase|rtrim")) {
+          throw unsupported("variant " + Names.quote(value));
+        }
+        foldsAscii = value.equals("nocase");
+        trimsSpaces = !foldsAscii;
+      }
       // Text is always normalized.
       case "kk", "colnormalization" -> {}
       default -> throw unsupported("setting " + Names.quote(key));
@@ -136,12 +150,15 @@ final class TextOrder {
 
   /// Returns whether texts that differ only in case are equal, unless a tie is broken.
   boolean ignoresCase() {
-    return levels < 3 && !caseLevel;
+    return foldsAscii || (levels < 3 && !caseLevel && !trimsSpaces);
   }
 
   /// Returns the length of the first level of a text's key.
   int primaryLength(String text) {
     byte[] key = key(text);
+    if (foldsAscii || trimsSpaces) {
+      return key.length;
+    }
     int length = 0;
     while (key[length] != 0) {
       length++;
@@ -149,8 +166,9 @@ final class TextOrder {
     return length;
   }
 
+  /// `NOCASE` counts, because folding the case of all letters would not imitate it.
   boolean ignoresMoreThanCase() {
-    return levels < 2 || skipsPunctuation || numeric;
+    return foldsAscii || (!trimsSpaces && (levels < 2 || skipsPunctuation || numeric));
   }
 
   private static int primary(int c) {
@@ -170,8 +188,25 @@ final class TextOrder {
     return symbol ? FIRST_SYMBOL + c : FIRST_LETTER + (c << 4);
   }
 
+  private byte[] sqliteKey(String text) {
+    byte[] bytes = ValueCodec.utf8(text);
+    int length = bytes.length;
+    while (trimsSpaces && length > 0 && bytes[length - 1] == ' ') {
+      length--;
+    }
+    for (int i = 0; foldsAscii && i < length; i++) {
+      if (bytes[i] >= 'A' && bytes[i] <= 'Z') {
+        bytes[i] = (byte) (bytes[i] | 0x20);
+      }
+    }
+    return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+  }
+
   /// Returns the weights of each level, with a zero after each level.
   byte[] key(String given) {
+    if (foldsAscii || trimsSpaces) {
+      return sqliteKey(given);
+    }
     String text = decomposed(given);
     if (!language.equals(Locale.ROOT)) {
       text = text.replace("I\u0307", "İ");

@@ -1,5 +1,6 @@
 package dev.varve.sql.type;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,12 @@ class TextOrderTest {
   @Test
   void weights_match_the_format_page() {
     FormatPage.read("sql-terms").require("weights", new TextOrder("es").key("Añ z"));
+  }
+
+  @Test
+  void the_orders_of_sqlite_have_the_text_as_their_key() {
+    assertEquals("aÉ_ ", new String(new TextOrder("und-u-ks-level2-x-nocase").key("AÉ_ "), UTF_8));
+    assertEquals(" A\t", new String(new TextOrder("und-u-ks-level3-x-rtrim").key(" A\t  "), UTF_8));
   }
 
   @Test
