@@ -15,7 +15,7 @@ final class HeaderRows {
   private static final int CELL_CHARS_MAX = 100;
 
   /// One word above this many numbers is more likely a heading than a value.
-  private static final int CONVINCING_ROWS = 5;
+  private static final int CONVINCING_ROWS = 3;
 
   /// What people write for a value that they lack.
   private static final Set<String> PLACEHOLDERS =
@@ -127,11 +127,19 @@ final class HeaderRows {
           || (row.filled() == words.size() && row.values().size() > 1)
           || (i == body - 1
               && (header.filled() < row.filled()
-                  || (body == 1 && rows.size() > CONVINCING_ROWS)))) {
+                  || (body == 1
+                      && rows.size() > Math.min(CONVINCING_ROWS, header.values().size() + 1)
+                      && !hasValuesOfAnyType())))) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Returns whether the table is a list of keys and values.
+  private boolean hasValuesOfAnyType() {
+    return header.values().size() == 2
+        && header.values().getLast().matches("(?i) *(value|val|wert|valeur|valore?|setting) *");
   }
 
   /// Returns a row's words in the columns that have only numbers or dates from `body` on. The last

@@ -11,6 +11,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ final class SummaryRows {
   private static final Pattern DIGITS = Pattern.compile("\\d+");
   private static final Pattern PLAIN_WORD =
       Pattern.compile("(?i)(?!true$|false$|\\p{XDigit}{8}-)\\p{L}[^,;|\"\\p{Cc}]*+(?<! )");
+  private static final Pattern RULE = Pattern.compile(" *(?:[-=_]{3,})? *");
   private static final Pattern PROSE = Pattern.compile("\\p{L}{4}|\\p{IsLo}{2}|```|---");
   private static final Pattern NOTE =
       Pattern.compile(
@@ -75,6 +78,8 @@ final class SummaryRows {
   /// Whether the previous row was a sum too, as in a series that doubles.
   private boolean afterSum;
 
+  private boolean hadSummary;
+  private boolean hadBlank;
   private long skipped;
   private long firstSkipped;
 
@@ -98,15 +103,28 @@ final class SummaryRows {
     while (!ahead.isEmpty() || readAhead()) {
       Cells row = ahead.remove();
       boolean isBlank = row.isBlank();
-      if (isBlank || row.problem() != null || isData(row)) {
+      boolean isRule = !isBlank && isRule(row);
+      if (!isRule && (isBlank || row.problem() != null || isData(row))) {
+        hadBlank |= afterBlank && !isBlank;
         afterBlank = isBlank;
         return row;
       }
       firstSkipped = skipped++ == 0 ? row.line() : firstSkipped;
-      afterSummary = true;
+      afterBlank |= isRule;
+      afterSummary |= !isRule;
+      hadSummary |= !isRule;
     }
     finish();
     return null;
+  }
+
+  /// Returns whether a row only draws a line across the table, or closes a block of Markdown.
+  private boolean isRule(Cells row) {
+    return layout.names().size() > 1
+        && row.problem() == null
+        && "-=_`".indexOf(row.text().charAt(0)) >= 0
+        && (row.text().equals("```")
+            || (row.filled() > 1 && row.values().stream().allMatch(RULE.asMatchPredicate())));
   }
 
   private boolean readAhead() throws IOException {
@@ -123,10 +141,10 @@ final class SummaryRows {
             || isOdd()
             || tally.excess > 1.5
             || tally.rows == 0
-            || skipped > 0
+            || hadSummary
             || isLastOfBlock();
     TotalLabel label = stands ? label(row) : TotalLabel.NONE;
-    match = label != TotalLabel.NONE && skipped > 0 ? tally.match(true) : match;
+    match = label != TotalLabel.NONE && hadSummary ? tally.match(true) : match;
     Verdict verdict = stands && !isMarkedAsText(row) ? judge(row, label, match) : Verdict.DATA;
     if (!layout.fits(row.values().size())) {
       // The caller rejects it.
@@ -142,7 +160,7 @@ final class SummaryRows {
       subtotals.restart();
       return false;
     }
-    afterSum = match.exact() > 0;
+    afterSum = match.exact() > 0 && match.addends() > 2;
     add(row, label);
     return true;
   }
@@ -176,7 +194,7 @@ final class SummaryRows {
         switch (label) {
           case TOTAL -> judgeTotal(match);
           case PARTIAL ->
-              match.hasId() || (skipped == 0 && names.containsAll(words(row)))
+              match.hasId() || (!hadSummary && names.containsAll(words(row)))
                   ? Verdict.DATA
                   : judgePartial(match);
           case STATISTIC ->
@@ -201,7 +219,7 @@ final class SummaryRows {
   }
 
   private Verdict judgeTotal(Match match) throws IOException {
-    boolean follows = skipped > 0;
+    boolean follows = hadSummary;
     boolean isLast = isAtEnd();
     if (match.near() > 0 && (match.addends() > 1 || isOdd() || follows || isLast)) {
       boolean mostAgree = 2 * match.near() > tally.numbers && tally.words + tally.dates == 1;
@@ -215,7 +233,7 @@ final class SummaryRows {
   }
 
   private Verdict judgePartial(Match match) throws IOException {
-    boolean follows = skipped > 0;
+    boolean follows = hadSummary;
     if (match.near() > 0
         && (match.addends() > 1 || tally.hasBreak || follows)
         && (2 * match.near() > tally.numbers || match.digits() >= CONVINCING_DIGITS)) {
@@ -237,7 +255,7 @@ final class SummaryRows {
     }
     boolean lacksName = tally.words == 0 && tally.hasGap;
     if (match.addends() < 2) {
-      return skipped > 0 && isOdd();
+      return hadSummary && isOdd();
     }
     if (tally.hasBreak || (lacksName && (tally.lacksName() || isAtEnd()))) {
       return true;
@@ -246,12 +264,15 @@ final class SummaryRows {
       return false;
     }
     if (tally.hasGap || (afterBlank && isAtEnd())) {
-      return skipped > 0 || afterBlank || match.digits() >= (match.addends() > 2 ? 2 : 3);
+      return hadSummary || afterBlank || match.digits() >= (match.addends() > 2 ? 2 : 3);
     }
     boolean isUnlikely =
         !afterSum
             && match.addends() > 2
-            && (convinces || (match.addends() > 5 && tally.excess >= 3));
+            && (convinces
+                || (match.exact() > 1 && match.digits() > 1)
+                || isShouted(row)
+                || (match.addends() > 5 && tally.excess >= 3));
     return isUnlikely && (match.exact() == tally.numbers || match.exact() > 1) && isAtEnd();
   }
 
@@ -266,9 +287,30 @@ final class SummaryRows {
             && names.stream().noneMatch(name -> name.endsWith(":"));
     boolean looksSo =
         isAlone
-            ? afterSummary || tally.hasBreak || isNote(row)
+            ? afterSummary
+                || tally.hasBreak
+                || isNote(row)
+                || (tally.rows > 1
+                    && tally.hadNumber()
+                    && ((afterBlank && !hadBlank) || isLonger(row)))
             : isCaption || (tally.hasBreak && (isApart || (tally.hasGap && tally.numbers == 0)));
     return looksSo && row.values().stream().anyMatch(PROSE.asPredicate()) && isAtEnd();
+  }
+
+  /// Returns whether a row's name is in capitals, unlike the others.
+  private boolean isShouted(Cells row) {
+    Predicate<String> inCapitals =
+        word ->
+            word.chars().anyMatch(Character::isUpperCase)
+                && word.chars().noneMatch(Character::isLowerCase);
+    return words(row).stream().anyMatch(inCapitals) && names.stream().noneMatch(inCapitals);
+  }
+
+  /// Returns whether a row has a phrase where the others have names.
+  private boolean isLonger(Cells row) {
+    ToLongFunction<String> spaces = text -> text.chars().filter(c -> c == ' ').count();
+    return words(row).stream().mapToLong(spaces).sum()
+        > 1 + names.stream().mapToLong(spaces).max().orElse(0);
   }
 
   private static boolean isNote(Cells row) {
@@ -340,6 +382,7 @@ final class SummaryRows {
     return row.problem() == null
         && row.text().length() <= TAIL_ROW_CHARS
         && (!layout.fits(row.values().size())
+            || isRule(row)
             || (row.filled() == 1 && layout.names().size() > 1)
             || label(row) != TotalLabel.NONE
             || row.values().getFirst().strip().endsWith(":")

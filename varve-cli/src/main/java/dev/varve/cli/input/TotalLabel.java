@@ -45,6 +45,14 @@ public enum TotalLabel {
           keseluruhan besar γενικό
           """);
 
+  /// Words that mean a total only in a row of sums.
+  private static final Set<String> HINTS =
+      words(
+          """
+          all alle alles tous toutes tout ensemble todos todas todo tutti tutto alla kaikki wszystkie все everything
+          altogether combined aggregate cumulative result ergebnis résultat tot ttl ges ytd 全部 全体 전체
+          """);
+
   private static final Set<String> STATISTICS =
       words(
           """
@@ -81,18 +89,21 @@ public enum TotalLabel {
     boolean hasOther = false;
     for (String word : words) {
       boolean isTotal = TOTALS.contains(word);
-      hasTotal |= isTotal || endsWithTotal(word);
+      hasTotal |= isTotal || HINTS.contains(word) || isCompound(word);
       hasOther |= !isTotal && !MODIFIERS.contains(word);
     }
     if (!hasTotal) {
       return words.equals(List.of("i", "alt")) ? TOTAL : NONE;
     }
+    hasOther |= words.stream().noneMatch(TOTALS::contains);
     return hasOther ? PARTIAL : TOTAL;
   }
 
-  /// German, Chinese, Japanese and Korean join words.
-  private static boolean endsWithTotal(String word) {
+  /// German, Dutch, Chinese, Japanese and Korean join words.
+  private static boolean isCompound(String word) {
     return word.endsWith("summe")
+        || word.startsWith("gesamt")
+        || word.endsWith("totaal")
         || (word.length() > 2
             && word.charAt(word.length() - 1) > 0x2e80
             && TOTALS.contains(word.substring(word.length() - 2)));

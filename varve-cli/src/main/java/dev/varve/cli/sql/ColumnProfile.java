@@ -35,7 +35,7 @@ final class ColumnProfile {
   private static final Pattern AMOUNT =
       Pattern.compile(
           "[-(]?(\\p{Sc} ?-?\\d[\\d.,' ]*|\\d[\\d.,' ]*[ \\u00a0]?([%\\p{Sc}]|"
-              + " [\\p{L}°/]{1,4})|\\d{1,3}([ ,]\\d{2,3})+(\\.\\d+)?)\\)?");
+              + " [\\p{L}°/]{1,4})|\\d[\\d.,]*-+)\\)?");
 
   private static final Set<String> MISSING_NUMBERS = Set.of("NA", "N/A", "n/a", "#N/A");
 
@@ -363,6 +363,12 @@ final class ColumnProfile {
                   : " may be a list or an identifier; --decimal "
                       + (comma ? "comma" : "point")
                       + " reads it as a number"));
+      return;
+    }
+    if (declared == null && !isDecimalGiven && first.mayBeCode()) {
+      stayText(
+          Values.describe(first.spaced)
+              + " may be an identifier; --decimal point or --decimal comma reads it as a number");
       return;
     }
     if (first.rewritten != null) {

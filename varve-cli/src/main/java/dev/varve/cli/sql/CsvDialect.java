@@ -1,6 +1,7 @@
 package dev.varve.cli.sql;
 
 import dev.varve.cli.input.CsvLayout;
+import dev.varve.cli.input.InputRecord;
 import dev.varve.cli.input.InputRecord.Kind;
 import dev.varve.cli.input.TotalLabel;
 
@@ -76,6 +77,17 @@ final class CsvDialect {
   /// Returns whether the file is quoted as `sql --csv` does it, and has text marked that way.
   boolean marksText() {
     return hasMarked && !hasNeedlessQuotes && isCommaSeparated() && !layout.isHeaderQuoted();
+  }
+
+  /// Returns whether a row has no value, not even an empty string.
+  boolean isEmpty(InputRecord.Values row) {
+    for (int i = 0; i < row.values().size(); i++) {
+      String text = row.values().get(i);
+      if (text != null && (!text.isBlank() || isString(row.kinds().get(i)))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /// Returns whether an empty field of this kind is a string rather than NULL. Quotes say nothing

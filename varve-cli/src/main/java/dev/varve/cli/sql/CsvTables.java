@@ -82,6 +82,7 @@ public final class CsvTables implements FileFormat {
     final List<String> names;
     private final InputStream expanded;
     private final CsvSettings settings;
+    private @Nullable CsvDialect skipsEmptyRowsOf;
 
     Input(Found file, CsvSettings settings) throws IOException {
       this.settings = settings;
@@ -109,7 +110,20 @@ public final class CsvTables implements FileFormat {
       }
     }
 
+    /// As in a load, a spreadsheet's empty rows are layout, and those of a query result are rows.
+    void skipEmptyRows(CsvDialect dialect) {
+      skipsEmptyRowsOf = headings.size() > 1 && !dialect.marksText() ? dialect : null;
+    }
+
     InputRecord.@Nullable Values next() throws IOException {
+      InputRecord.Values row = read();
+      while (row != null && skipsEmptyRowsOf != null && skipsEmptyRowsOf.isEmpty(row)) {
+        row = read();
+      }
+      return row;
+    }
+
+    private InputRecord.@Nullable Values read() throws IOException {
       InputRecord record = records.next();
       for (; record instanceof InputRecord.Malformed bad; record = records.next()) {
         if (bad.isFatal() || !settings.ignoreErrors()) {
@@ -272,6 +286,7 @@ public final class CsvTables implements FileFormat {
               .toList();
       boolean isForeign =
           requireNonNull(input.records.layout()).delimiter() != requireNonNull(dialect).delimiter();
+      input.skipEmptyRows(requireNonNull(dialect));
       return new Scan(input, chosen, settings.ignoreErrors(), isForeign, conversions);
     }
   }

@@ -24,6 +24,9 @@ final class Reading {
   /// The first number with commas or points between groups of digits.
   @Nullable String grouped;
 
+  /// The first number with spaces between groups of digits.
+  @Nullable String spaced;
+
   /// Whether a date has a year of two digits.
   boolean hasShortYear;
 
@@ -39,6 +42,7 @@ final class Reading {
   private boolean hasFullClock;
   private boolean onlyAddresses = true;
   private boolean hasQuantity;
+  private boolean hasSmallOrRound;
   private boolean hasOffset;
   private boolean lacksOffset;
 
@@ -97,6 +101,8 @@ final class Reading {
 
   private void noteGroups(String text) {
     boolean point = notation == Notation.POINT;
+    spaced = spaced == null && text.indexOf(' ') > 0 ? text : spaced;
+    hasSmallOrRound = hasSmallOrRound || text.length() <= 3 || text.endsWith(" 000");
     hasQuantity |=
         text.contains(point ? "." : ",")
             || text.contains(point ? ",0" : ".0")
@@ -113,6 +119,11 @@ final class Reading {
   /// @param confirmed whether the user or another column has established the notation
   boolean mayBeList(boolean confirmed) {
     return grouped != null && (onlyAddresses || !(confirmed || hasQuantity));
+  }
+
+  /// Returns whether values such as `555 123 456` may be telephone numbers or the like.
+  boolean mayBeCode() {
+    return spaced != null && !hasQuantity && !hasSmallOrRound;
   }
 
   /// Returns whether values such as `3:45` may be minutes and seconds, scores or ratios.

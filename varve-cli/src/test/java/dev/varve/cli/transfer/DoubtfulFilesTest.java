@@ -89,6 +89,8 @@ final class DoubtfulFilesTest {
         "land,town,n\nN,a,101\nN,b,4\nN Total,,105\nS,c,7\nS Total,,7\nGrand Total,,112\n",
         "sum(n)",
         "112");
+    reads(SALES + "-----,-----\nTotal,60\n,\n,\n", "sum(n) + count(*)", "63");
+    reads("```csv\n" + SALES + "```\n", "sum(n)", "60");
     reads("item,n\na,0.33\nb,0.33\nc,0.33\nTotal,1.00\n", "sum(n)", "0.99");
     reads("item,n\n\"big gear\",10\n\"belt\",20\n\"Total\",30\n", "sum(n)", "30");
     reads(SALES + "Total,60\n", "sum(n)", "120", "--totals keep", "totals = 'keep'");
@@ -97,6 +99,12 @@ final class DoubtfulFilesTest {
   @Test
   void doubtful_totals_and_footers_need_a_decision() throws IOException {
     asksForTotals(SALES + ",60\n", "60");
+    for (String last :
+        List.of(
+            "All items,60", "Gesamtumsatz,60", "SHOP,60", "End of report,", "\nConfidential,")) {
+      asksForTotals(SALES + last + "\n", "60");
+    }
+    asksForTotals("item,m,n\na,1,10\nb,2,20\nc,4,30\nShop,7,60\n", "60");
     asksForTotals(SALES + "Total,75\n", "60");
     asksForTotals(SALES + "Average,20\n", "60");
     asksForTotals(SALES + "Source: our shop,\n", "60");
@@ -175,6 +183,8 @@ final class DoubtfulFilesTest {
     asks("Sales report,2026\n" + SALES, "--skip 1", "skip = 1", "sum(n)", "60");
     asks("Report,Sales\nAuthor,Ann\n\n" + SALES, "--skip 3", "skip = 3", "sum(n)", "60");
     asks("Exported:,2026-01-02\nRows:,3\n" + SALES, "--skip 2", "skip = 2", "sum(n)", "60");
+    asks("Sales\nn\n1\n2\n", "--skip 1", "skip = 1", "sum(n)", "3");
+    asks("Sales,Berlin\n" + SALES, "--skip 1", "skip = 1", "sum(n)", "60");
     asks("Report\n\nn\n1\n2\n", "--skip 2", "skip = 2", "sum(n)", "3");
   }
 
@@ -197,6 +207,10 @@ final class DoubtfulFilesTest {
         "sum(n)",
         "1234");
     reads("p;n\n1,5;1.250\n2;800\n", "sum(n)", "2050");
+    reads("item;n\na;1 250\nb;800\n", "sum(n)", "2050");
+    reads("item;n\na;1’250.50\n", "sum(n)", "1250.50");
+    reads("item,n\na,\"1,25,000\"\n", "sum(n)", "125000");
+    reads("item,n\na,555 123 456\n", "min(n)", "555 123 456");
     reads("p;n\n1,5;1,250\n", "sum(n)", "1.250");
     reads("p,n\n1.5,\"1,250\"\n", "sum(n)", "1250");
     expect(
