@@ -6,6 +6,7 @@ import dev.varve.cli.text.Amounts;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,10 @@ final class CsvRecords implements RecordReader {
   private final Set<String> reported = new HashSet<>();
   private final Deque<Cells> ahead = new ArrayDeque<>();
   private final SummaryRows.Source rows;
+
+  /// The kinds of a row without quotes or guards, which needs no lists of its own.
+  private final List<Kind> unquoted;
+
   private boolean includesEmpty;
   private boolean failed;
 
@@ -40,6 +45,7 @@ final class CsvRecords implements RecordReader {
     this.layout = layout;
     this.given = given;
     this.notes = notes;
+    unquoted = Collections.nCopies(layout.names().size(), Kind.TEXT);
     rows =
         Objects.equals(given.keepsTotals(), true)
             ? this::nextRow
@@ -137,6 +143,16 @@ final class CsvRecords implements RecordReader {
     }
     if (!row.isBlank()) {
       warnIfSuspicious(row);
+    }
+    if (layout.spacers().isEmpty()
+        && row.quoted().isEmpty()
+        && (given.raw() || row.text().indexOf('\'') < 0)) {
+      return new InputRecord.Values(
+          row.line(),
+          layout.names(),
+          Collections.<@Nullable String>unmodifiableList(row.values()),
+          unquoted,
+          null);
     }
     List<String> names = new ArrayList<>(size);
     List<@Nullable String> values = new ArrayList<>(size);

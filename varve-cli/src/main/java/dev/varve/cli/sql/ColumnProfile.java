@@ -396,11 +396,11 @@ final class ColumnProfile {
       return;
     }
     Reading first = readings.getFirst();
-    if (firstYear == null
-        && first.notation.isDate()
-        && first.notation.lacksCentury(text.strip())
-        && parse(first.notation, text, kind) instanceof Object date) {
-      first.years.requireCertain(name, text, TwoDigitYears.yearOf(date), line);
+    if (firstYear == null && first.notation.isDate() && first.notation.lacksCentury(text.strip())) {
+      Object date = parse(first.notation, text, kind);
+      if (date != null) {
+        first.years.requireCertain(name, text, TwoDigitYears.yearOf(date), line);
+      }
     }
     if ((isDecided && !isForeign)
         || (first.notation.isNumber() && text.indexOf('.') < 0 && text.indexOf(',') < 0)) {

@@ -51,13 +51,15 @@ final class SchemaChanges {
   }
 
   void add(String subject, Supplier<String> sql) {
-    if (translate(subject, sql) instanceof String statement) {
+    String statement = translate(subject, sql);
+    if (statement != null) {
       changes.add(new Change(subject, "", _ -> statement));
     }
   }
 
   void addConstraint(String subject, SqliteTable table, String name, Supplier<String> definition) {
-    if (translate(subject, definition) instanceof String sql) {
+    String sql = translate(subject, definition);
+    if (sql != null) {
       changes.add(
           new Change(
               subject,
@@ -72,7 +74,8 @@ final class SchemaChanges {
   /// @param definition what follows the table's name
   void addIndex(
       String subject, SqliteTable table, String name, boolean unique, Supplier<String> definition) {
-    if (translate(subject, definition) instanceof String sql) {
+    String sql = translate(subject, definition);
+    if (sql != null) {
       changes.add(
           new Change(
               subject,

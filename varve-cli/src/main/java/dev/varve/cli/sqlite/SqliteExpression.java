@@ -93,10 +93,12 @@ final class SqliteExpression {
       if (LEVELS.get(level).contains(in.peek(0).keyword())) {
         String operator = in.next().keyword();
         left = binary(left, operator, level(level + 1));
-      } else if (level == EQUALITY && predicate(left) instanceof SqliteTerm test) {
-        left = test;
       } else {
-        return left;
+        SqliteTerm test = level == EQUALITY ? predicate(left) : null;
+        if (test == null) {
+          return left;
+        }
+        left = test;
       }
     }
   }

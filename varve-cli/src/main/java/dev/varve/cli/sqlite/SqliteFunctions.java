@@ -1,6 +1,5 @@
 package dev.varve.cli.sqlite;
 
-import static dev.varve.cli.sqlite.SqliteTerm.of;
 import static dev.varve.cli.sqlite.SqliteTerm.unsupported;
 
 import dev.varve.cli.sqlite.SqliteTerm.Origin;
@@ -37,22 +36,23 @@ final class SqliteFunctions {
                   ? "octet_length(" + first.sql() + ")"
                   : "char_length(" + first.asText() + ")");
       case "instr/2" -> length("strpos(" + texts(arguments) + ")");
-      case "lower/1" -> of(lower(first.asText()), Sort.TEXT);
+      case "lower/1" -> SqliteTerm.of(lower(first.asText()), Sort.TEXT);
       case "upper/1" ->
-          of("translate(" + first.asText() + ", " + LOWER + ", " + UPPER + ")", Sort.TEXT);
-      case "trim/1", "trim/2" -> of("btrim(" + texts(arguments) + ")", Sort.TEXT);
+          SqliteTerm.of(
+              "translate(" + first.asText() + ", " + LOWER + ", " + UPPER + ")", Sort.TEXT);
+      case "trim/1", "trim/2" -> SqliteTerm.of("btrim(" + texts(arguments) + ")", Sort.TEXT);
       case "ltrim/1", "ltrim/2", "rtrim/1", "rtrim/2" ->
-          of(name + "(" + texts(arguments) + ")", Sort.TEXT);
+          SqliteTerm.of(name + "(" + texts(arguments) + ")", Sort.TEXT);
       // SQLite ignores a replacement that is NULL if the pattern is empty.
       case "replace/3" ->
           arguments.get(2).constant() != null
-              ? of("replace(" + texts(arguments) + ")", Sort.TEXT)
+              ? SqliteTerm.of("replace(" + texts(arguments) + ")", Sort.TEXT)
               : mismatch(name);
       case "substr/2", "substr/3", "substring/2", "substring/3" -> substring(arguments);
       case "abs/1" ->
           first.isWhole()
-              ? of("abs(" + first.asNumber(SqlType.BIGINT) + ")", Sort.INTEGER)
-              : of("abs(" + first.asNumber(SqlType.DOUBLE) + ")", first.sort());
+              ? SqliteTerm.of("abs(" + first.asNumber(SqlType.BIGINT) + ")", Sort.INTEGER)
+              : SqliteTerm.of("abs(" + first.asNumber(SqlType.DOUBLE) + ")", first.sort());
       case "coalesce/2", "ifnull/2" ->
           SqliteOperators.choice(arguments, each -> "coalesce(" + String.join(", ", each) + ")");
       case "iif/3" -> choose(first, arguments.get(1), arguments.get(2));
@@ -109,7 +109,7 @@ final class SqliteFunctions {
   private static SqliteTerm substring(List<SqliteTerm> arguments) {
     List<String> bounds = arguments.stream().skip(1).map(SqliteTerm::sql).toList();
     return bounds.stream().allMatch(bound -> bound.matches("[1-9]\\d{0,8}"))
-        ? of(
+        ? SqliteTerm.of(
             "substr(" + arguments.getFirst().asText() + ", " + String.join(", ", bounds) + ")",
             Sort.TEXT)
         : mismatch("substr");
@@ -125,7 +125,7 @@ final class SqliteFunctions {
           case BLOB -> "blob";
           case NUMBER, MIXED -> throw unsupported("typeof for values of several types");
         };
-    return of(
+    return SqliteTerm.of(
         "(CASE WHEN " + term.sql() + " IS NULL THEN 'null' ELSE '" + name + "' END)", Sort.TEXT);
   }
 
@@ -133,11 +133,12 @@ final class SqliteFunctions {
     String start = name + (distinct ? "(DISTINCT " : "(");
     return switch (name) {
       case "count" ->
-          of(start + (distinct ? term.requireComparable() : term).sql() + ")", Sort.INTEGER);
-      case "avg" -> of(start + term.asNumber(SqlType.DOUBLE) + ")", Sort.REAL);
+          SqliteTerm.of(
+              start + (distinct ? term.requireComparable() : term).sql() + ")", Sort.INTEGER);
+      case "avg" -> SqliteTerm.of(start + term.asNumber(SqlType.DOUBLE) + ")", Sort.REAL);
       case "sum" ->
           term.isWhole()
-              ? of("CAST(" + start + term.asNumber() + ") AS bigint)", Sort.INTEGER)
+              ? SqliteTerm.of("CAST(" + start + term.asNumber() + ") AS bigint)", Sort.INTEGER)
               : new SqliteTerm(
                   start + term.asNumber() + ")",
                   term.sort(),
@@ -147,7 +148,7 @@ final class SqliteFunctions {
                   null);
       default -> {
         if (term.isWhole()) {
-          yield of(start + term.asNumber(SqlType.BIGINT) + ")", Sort.INTEGER);
+          yield SqliteTerm.of(start + term.asNumber(SqlType.BIGINT) + ")", Sort.INTEGER);
         }
         SqliteTerm extreme =
             new SqliteTerm(

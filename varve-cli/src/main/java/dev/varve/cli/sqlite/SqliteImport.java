@@ -147,7 +147,7 @@ public final class SqliteImport {
       if (session.schema().findTable(session.schema().typedName(settings.table())) == null) {
         objects.stream().filter(object -> object.isTriggerOn(table)).forEach(this::leaveOut);
       }
-      return Map.of(table, settings.table());
+      return new LinkedHashMap<>(Map.of(table, settings.table()));
     }
     Map<SqliteObject, String> targets = new LinkedHashMap<>();
     Set<String> used = new HashSet<>();

@@ -87,9 +87,11 @@ final class SqliteSchema {
       List<String> headings = ask("SELECT name FROM pragma_table_info(?)", view.name());
       if (headings == null) {
         changes.leaveOut(view.describe() + ", which SQLite cannot read either");
-      } else if (changes.translate(
-              view.describe(), () -> SqliteView.translate(view, headings, known))
-          instanceof SqliteView.Translated translated) {
+        continue;
+      }
+      SqliteView.Translated translated =
+          changes.translate(view.describe(), () -> SqliteView.translate(view, headings, known));
+      if (translated != null) {
         known.put(SqliteToken.fold(view.name()), translated.relation());
         names.add(translated.relation().sql());
         changes.add(view.describe(), translated::create);

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -156,7 +157,8 @@ final class SqliteView {
       sources.values().forEach(source -> items.addAll(source.columns.values()));
     } else if (in.peek(2).keyword().equals("*")
         && in.peek(1).keyword().equals(".")
-        && sources.get(fold(in.next().text())) instanceof Relation source) {
+        && sources.containsKey(fold(in.peek(0).text()))) {
+      Relation source = Objects.requireNonNull(sources.get(fold(in.next().text())));
       in.skip(".");
       in.skip("*");
       items.addAll(source.columns.values());
@@ -165,7 +167,8 @@ final class SqliteView {
       // A comparison gives 0 or 1. Only a column that was declared so is a boolean.
       boolean isNumber = term.sort() == Sort.CONDITION && term.origin() != SqliteTerm.Origin.COLUMN;
       items.add(isNumber ? SqliteOperators.cast(term, "INTEGER") : term);
-      if (alias(in) instanceof String alias) {
+      String alias = alias(in);
+      if (alias != null) {
         aliases.putIfAbsent(fold(alias), items.getLast());
       }
     }
@@ -182,14 +185,12 @@ final class SqliteView {
   }
 
   private SqliteTerm read(SqliteCursor in) {
-    return new SqliteExpression(
-            in,
-            (table, name, _) ->
-                column(table, name) instanceof SqliteTerm found
-                    ? found
-                    : table.isEmpty() ? aliases.get(fold(name)) : null,
-            0)
-        .read();
+    return new SqliteExpression(in, (table, name, _) -> columnOrAlias(table, name), 0).read();
+  }
+
+  private @Nullable SqliteTerm columnOrAlias(String table, String name) {
+    SqliteTerm found = column(table, name);
+    return found == null && table.isEmpty() ? aliases.get(fold(name)) : found;
   }
 
   private String clauses(SqliteCursor in) {

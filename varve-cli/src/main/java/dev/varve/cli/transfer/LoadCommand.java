@@ -107,7 +107,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   /// Drops a keyspace that a failed load created and left empty, since its engine would bind a
-  /// retry.
+  /// retry, or that holds the start of a file which needs other options.
   private int load(Store store, LoadSource source, LoadMessages messages) throws IOException {
     String keyspace = options.keyspace;
     boolean isNew = store.findKeyspace(keyspace).isEmpty();
@@ -117,7 +117,7 @@ final class LoadCommand implements Callable<Integer> {
     try {
       report = run(store, target, source, messages);
     } catch (IOException | CancellationException | UsageException e) {
-      if (isNew && target.isEmpty()) {
+      if (isNew && (target.isEmpty() || e instanceof UsageException)) {
         store.dropKeyspace(keyspace);
       }
       throw e;

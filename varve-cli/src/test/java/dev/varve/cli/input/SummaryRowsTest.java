@@ -66,7 +66,8 @@ final class SummaryRowsTest {
     for (int i = random.nextInt(4); i > 0; i--) {
       kinds.add(Kind.values()[random.nextInt(1, Kind.values().length)]);
     }
-    kinds.add(Kind.values()[random.nextInt(Kind.SMALL.ordinal(), Kind.SIGNED.ordinal())]);
+    kinds.add(
+        List.of(Kind.SMALL, Kind.LARGE, Kind.PRICE, Kind.THREE_DECIMALS).get(random.nextInt(4)));
     return kinds;
   }
 

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class DoubtfulFilesTest {
   private static final String SALES = "item,n\ngear,10\nbelt,20\npin,30\n";
-  private static final int NOW = Year.now(ZoneOffset.UTC).getValue();
 
   @AutoClose private final Loads db = new Loads();
   @TempDir private Path directory;
@@ -142,7 +141,7 @@ final class DoubtfulFilesTest {
 
   @Test
   void a_keyspace_gets_no_totals() {
-    String[] load = {"load", "-", "--format=csv", "-kk"};
+    String[] load = {"load", "-", "--format=csv", "-kk", "--batch=1"};
     expect(2, "--totals skip", db.run((SALES + ",60\n").getBytes(UTF_8), load));
     assertTrue(db.store.findKeyspace("k").isEmpty());
     expect(0, "loaded 3 rows", db.run((SALES + "Total,60\n").getBytes(UTF_8), load));
@@ -245,15 +244,16 @@ final class DoubtfulFilesTest {
 
   @Test
   void a_two_digit_year_never_lands_far_ahead() throws IOException {
-    String past = "--first-year " + (NOW - 99);
-    String option = "first_year = " + (NOW - 99);
+    int now = Year.now(ZoneOffset.UTC).getValue();
+    String past = "--first-year " + (now - 99);
+    String option = "first_year = " + (now - 99);
     for (String date : List.of("3/27/68", "27.03.68", "27-Mar-68", "\"Mar 27, 68\"")) {
       asks("id,day\n1," + date + "\n", past, option, "max(day)", "1968-03-27");
     }
-    String soon = "3/27/" + (NOW + 3) % 100;
-    asks("id,born\n1," + soon + "\n", past, option, "max(born)", (NOW - 97) + "-03-27");
-    asks("id,day\n1,3/27/85\n2," + soon + "\n", past, option, "min(day)", (NOW - 97) + "-03-27");
-    reads("id,due\n1," + soon + "\n", "max(due)", (NOW + 3) + "-03-27");
+    String soon = "3/27/" + (now + 3) % 100;
+    asks("id,born\n1," + soon + "\n", past, option, "max(born)", (now - 97) + "-03-27");
+    asks("id,day\n1,3/27/85\n2," + soon + "\n", past, option, "min(day)", (now - 97) + "-03-27");
+    reads("id,due\n1," + soon + "\n", "max(due)", (now + 3) + "-03-27");
     reads("id,day\n1,3/27/85\n2,3/27/18\n", "min(day)", "1985-03-27");
     reads(
         "id,day\n1,3/27/68\n", "max(day)", "2068-03-27", "--first-year 2000", "first_year = 2000");
