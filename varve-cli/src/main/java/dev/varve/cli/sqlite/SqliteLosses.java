@@ -39,12 +39,12 @@ final class SqliteLosses {
   void requireNone(String file) {
     if (!losses.isEmpty()) {
       throw new UsageException(
-          "nothing was loaded, because these parts of %s cannot be kept; import and load leave them out with --skip-unsupported:\n  %s%s"
+          "cannot keep all of %s, so nothing was loaded. With --skip-unsupported, import and load leave out %s%s"
               .formatted(
                   file,
-                  String.join("\n  ", losses.subList(0, Math.min(SHOWN_MAX, losses.size()))),
+                  String.join("; ", losses.subList(0, Math.min(SHOWN_MAX, losses.size()))),
                   losses.size() > SHOWN_MAX
-                      ? "\n  and " + (losses.size() - SHOWN_MAX) + " more"
+                      ? "; and " + (losses.size() - SHOWN_MAX) + " more"
                       : ""));
     }
   }

@@ -155,6 +155,19 @@ final class FileFormatsTest {
   }
 
   @Test
+  void a_sheet_loses_its_units_and_totals() throws IOException {
+    byte[] book =
+        Packed.workbook(
+            row(1, "Item", "Weight")
+                + row(2, "-", "kg")
+                + row(3, "a", number(0, "0.1"))
+                + row(4, "b", number(0, "0.2"))
+                + row(5, "Total", number(0, "0.30000000000000004")));
+    expect(0, "loaded 2 rows", load("book.xlsx", book));
+    assertEquals("{'item':'a','weight':0.1} {'item':'b','weight':0.2}", loads.rows());
+  }
+
+  @Test
   void a_sheet_keeps_the_meaning_of_its_cells() throws IOException {
     Ran ran = load("book.xlsx", workbook());
     expect(0, "reading the sheet 'S2'", ran);
