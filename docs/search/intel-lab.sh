@@ -15,7 +15,7 @@ gzip -dcf < "$log" | awk '
     for (i = 4; i <= 182; i++) ranges = ranges "," $i
     print $NF "," $183 "," $184 "," $185 ",\"[" ranges "]\""
   }' > "$csv"
-varve -d "$store" load "$csv" --format csv --table scans >&2
+varve -d "$store" load "$csv" --format csv --table scans --no-vectors >&2
 
 varve -d "$store" sql "
   CREATE TABLE echoes AS
