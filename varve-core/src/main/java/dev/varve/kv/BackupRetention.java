@@ -28,8 +28,13 @@ public record BackupRetention(int last, Duration newerThan) {
 
   /// Returns a copy that also keeps backups younger than a duration such as `12h` or `30d`.
   ///
-  /// @throws UsageException if the text is not a duration
+  /// @throws UsageException if the text is not a duration, or its unit could mean a longer one
   public BackupRetention withNewerThan(String age) {
-    return new BackupRetention(last, OptionText.duration("newer than", age));
+    if (age.matches("(?i)\\s*\\d*[1-9]\\d*\\s*m?\\s*")) {
+      throw new UsageException(
+          "the unit of the age '" + age + "' is ambiguous; write d, h, min or s");
+    }
+    return new BackupRetention(
+        last, OptionText.duration("newer than", age.replaceFirst("(?i)min$", "m")));
   }
 }

@@ -1,5 +1,7 @@
 package dev.varve.sql.storage.changes;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Place;
 import dev.varve.sql.catalog.Space;
@@ -49,7 +51,7 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
                     in.number(1),
                     in.text(2),
                     in.number(TaggedRecord.IGNORABLE),
-                    in.text(TaggedRecord.IGNORABLE + 1)));
+                    requireNonNullElse(in.optionalText(TaggedRecord.IGNORABLE + 1), "")));
   }
 
   /// Records that the commits before a position have been applied.
