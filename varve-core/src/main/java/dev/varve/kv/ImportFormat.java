@@ -30,13 +30,9 @@ public interface ImportFormat {
   /// @threads one at a time
   /// @lifetime until [#close], as are its sources
   interface Opened extends AutoCloseable {
-    /// Returns the importable keyspaces with their names and options.
+    /// Returns every collection of the store. One that cannot be imported throws [UsageException]
+    /// when it is read, so that only the caller can leave it out.
     List<? extends ImportSource> sources();
-
-    /// Describes the contents that cannot be imported.
-    default List<String> leftOut() {
-      return List.of();
-    }
 
     @Override
     void close();

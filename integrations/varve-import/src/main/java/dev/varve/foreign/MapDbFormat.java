@@ -39,7 +39,7 @@ public final class MapDbFormat implements ImportFormat {
     try {
       DB db = DBMaker.fileDB(path.toFile()).fileChannelEnable().readOnly().make();
       try {
-        return new Opened(db);
+        return new Opened(db, new MapDbExpiry(path));
       } catch (RuntimeException e) {
         db.close();
         throw e;
@@ -77,17 +77,19 @@ public final class MapDbFormat implements ImportFormat {
   private static final class Opened implements ImportFormat.Opened {
     private final DB db;
     private final List<ImportSource> sources = new ArrayList<>();
-    private final List<String> leftOut = new ArrayList<>();
+    private final MapDbExpiry expiry;
 
-    Opened(DB db) {
+    Opened(DB db, MapDbExpiry expiry) {
       this.db = db;
+      this.expiry = expiry;
       Map<String, String> catalog = db.nameCatalogLoad();
       for (String name : db.getAllNames()) {
         String type = catalog.get(name + "#type");
         if ("TreeMap".equals(type) || "HashMap".equals(type)) {
-          sources.add(new Entries(name, db, catalog, new KeyOrder(false)));
+          sources.add(new Entries(name, db, catalog, new KeyOrder(false), expiry));
         } else {
-          leftOut.add("'" + name + "', of type " + type);
+          // An import of everything then fails before it has copied anything.
+          sources.addFirst(new Unsupported(name, String.valueOf(type)));
         }
       }
     }
@@ -98,18 +100,38 @@ public final class MapDbFormat implements ImportFormat {
     }
 
     @Override
-    public List<String> leftOut() {
-      return leftOut;
+    public void close() {
+      db.close();
+      expiry.close();
+    }
+  }
+
+  /// A collection that is not a map.
+  private record Unsupported(String keyspace, String type) implements ImportSource {
+    @Override
+    public KeyspaceOptions options() {
+      return KeyspaceOptions.of(EngineKind.BTREE);
     }
 
     @Override
-    public void close() {
-      db.close();
+    public long count() {
+      return -1;
+    }
+
+    @Override
+    public void readTo(ImportSource.Receiver receiver) {
+      throw new UsageException(
+          "the collection '"
+              + keyspace
+              + "' is of type "
+              + type
+              + ", but only tree maps and hash maps can be imported; select the maps with --only");
     }
   }
 
   /** A map. */
-  private record Entries(String keyspace, DB db, Map<String, String> catalog, KeyOrder order)
+  private record Entries(
+      String keyspace, DB db, Map<String, String> catalog, KeyOrder order, MapDbExpiry expiry)
       implements ImportSource {
     /// The catalog omits custom serializers, and MapDB would silently use its default instead.
     private MapExtra<?, ?> map() {
@@ -121,7 +143,7 @@ public final class MapDbFormat implements ImportFormat {
                 + "' uses a custom or wrapped serializer that the file does not record; select"
                 + " other maps with --only, or convert it in your own program");
       }
-      return db.get(keyspace);
+      return expires() ? expiry.withoutExpired(keyspace) : db.get(keyspace);
     }
 
     @Override
@@ -138,12 +160,20 @@ public final class MapDbFormat implements ImportFormat {
       if ("TreeMap".equals(catalog.get(keyspace + "#type"))) {
         return order.warnings();
       }
-      boolean expires =
-          Stream.of("Create", "Update", "Get")
-              .anyMatch(
-                  event ->
-                      !catalog.getOrDefault(keyspace + "#expire" + event + "TTL", "0").equals("0"));
-      return expires ? List.of("expiry is dropped: the entries no longer expire") : List.of();
+      if (!expires()) {
+        return List.of();
+      }
+      MapExtra<?, ?> stored = db.get(keyspace);
+      return List.of(
+          "expiry is dropped: expired entries are left out ("
+              + (stored.sizeLong() - count())
+              + "), and the others no longer expire");
+    }
+
+    private boolean expires() {
+      return Stream.of("Create", "Update", "Get")
+          .anyMatch(event ->
+              !catalog.getOrDefault(keyspace + "#expire" + event + "TTL", "0").equals("0"));
     }
 
     @Override

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -60,6 +60,7 @@ public final class RocksFormat implements ImportFormat {
     private final DBOptions options = new DBOptions();
     private final Logger silence = new Silence();
     private final RocksDB db;
+    private @Nullable RocksExpiry expiry;
     private final List<ImportSource> sources = new ArrayList<>();
 
     private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
@@ -80,20 +81,28 @@ public final class RocksFormat implements ImportFormat {
         throw e;
       }
       if (file.hasTtl()) {
-        warnings.add(
-            "expiry is dropped: TtlDB timestamps are removed and the entries no longer expire");
+        try {
+          expiry = new RocksExpiry(path, file, options, families);
+        } catch (RocksDBException e) {
+          close();
+          throw e;
+        }
       } else if (!WideColumns.canDetect()) {
         warnings.add(
             "wide columns cannot be detected on this platform; only default columns are imported");
       }
-      for (ColumnFamilyHandle handle : handles) {
+      for (int index = 0; index < handles.size(); index++) {
+        ColumnFamilyHandle handle = handles.get(index);
         sources.add(
             new Family(
                 db,
                 new String(handle.getName(), StandardCharsets.UTF_8),
                 handle,
                 warnings,
-                new KeyOrder(false)));
+                new KeyOrder(false),
+                expiry,
+                index,
+                new AtomicLong()));
       }
       sources.sort(Comparator.comparing(ImportSource::keyspace));
     }
@@ -132,6 +141,9 @@ public final class RocksFormat implements ImportFormat {
 
     @Override
     public void close() {
+      if (expiry != null) {
+        expiry.close();
+      }
       handles.forEach(ColumnFamilyHandle::close);
       db.close();
       closeOptions();
@@ -156,11 +168,26 @@ public final class RocksFormat implements ImportFormat {
 
   /** A column family, which only knows by reading how many entries it has. */
   private record Family(
-      RocksDB db, String keyspace, ColumnFamilyHandle handle, List<String> shared, KeyOrder order)
+      RocksDB db,
+      String keyspace,
+      ColumnFamilyHandle handle,
+      List<String> shared,
+      KeyOrder order,
+      @Nullable RocksExpiry expiry,
+      int index,
+      AtomicLong expired)
       implements ImportSource {
     @Override
     public List<String> warnings() {
-      return Stream.concat(shared.stream(), order.warnings().stream()).toList();
+      List<String> all = new ArrayList<>(shared);
+      if (expiry != null) {
+        all.add(
+            "expiry is dropped: expired entries are left out ("
+                + expired
+                + "), and the others no longer expire");
+      }
+      all.addAll(order.warnings());
+      return all;
     }
 
     @Override
@@ -176,8 +203,10 @@ public final class RocksFormat implements ImportFormat {
     @Override
     public void readTo(ImportSource.Receiver receiver) throws IOException {
       order.restart();
+      expired.set(0);
       try (ReadOptions once = new ReadOptions().setFillCache(false).setTotalOrderSeek(true);
-          RocksIterator iterator = db.newIterator(handle, once)) {
+          RocksIterator iterator = db.newIterator(handle, once);
+          RocksExpiry.Scan times = expiry == null ? null : expiry.scan(index, once)) {
         for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
           if (!(db instanceof TtlDB) && WideColumns.areAt(iterator)) {
             throw new UsageException(
@@ -185,6 +214,10 @@ public final class RocksFormat implements ImportFormat {
                     + keyspace
                     + "' has wide columns, but a keyspace holds one value per key; select other"
                     + " column families with --only");
+          }
+          if (times != null && times.nextHasExpired()) {
+            expired.incrementAndGet();
+            continue;
           }
           byte[] key = iterator.key();
           order.next(key);

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +32,17 @@ import org.rocksdb.StringAppendOperator;
 /// wrappers and misreads blank, empty and punctuation delimiters of `StringAppend`, so those
 /// settings are read here.
 final class RocksOptionsFile {
-  private static final String APPEND = "append=";
+
   private static final String MERGE = "merge_operator=";
   private static final Pattern TTL_MERGE =
       Pattern.compile("(?s)\\{id=TtlMergeOperator;user_operator=(.*);}");
   private static final Pattern STRING_APPEND =
       Pattern.compile("(?s)(?:\\{id=)?StringAppend(?:TEST)?Operator(?:;delimiter=(.*);})?");
   private static final Pattern ESCAPE = Pattern.compile("\\\\(.)");
+
+  private static final Pattern TYPES =
+      Pattern.compile("(?s)(?:ttl=(\\d{1,9})(?:,|\\z))?(?:append=(.*))?");
+  private static final Pattern TTL_SECONDS = Pattern.compile("[{;]ttl=(-?\\d{1,10})[;}]");
 
   private final Path database;
 
@@ -47,15 +52,35 @@ final class RocksOptionsFile {
   private @Nullable String unrecordedDelimiter;
   private boolean ttl;
 
+  /// The recorded times to live by column family index, in seconds.
+  private final Map<Integer, Long> lifetimes = new HashMap<>();
+
+  private final @Nullable Long givenLifetime;
+
   RocksOptionsFile(Path database, @Nullable String types) {
-    if (types != null && !types.startsWith(APPEND)) {
-      throw new UsageException("for RocksDB, --types accepts only append=DELIMITER");
+    Matcher given = TYPES.matcher(types == null ? "" : types);
+    if (!given.matches()) {
+      throw new UsageException(
+          "for RocksDB, --types accepts only append=DELIMITER, ttl=SECONDS, or"
+              + " ttl=SECONDS,append=DELIMITER");
     }
     this.database = database;
-    this.unrecordedDelimiter =
-        types == null
-            ? null
-            : new String(types.substring(APPEND.length()).getBytes(UTF_8), ISO_8859_1);
+    givenLifetime = given.group(1) == null ? null : Long.valueOf(given.group(1));
+
+    unrecordedDelimiter =
+        given.group(2) == null ? null : new String(given.group(2).getBytes(UTF_8), ISO_8859_1);
+  }
+
+  /// Returns the time to live of a TtlDB's column family in seconds, or 0 or less for no limit.
+  long lifetime(int family) {
+    Long seconds = givenLifetime != null ? givenLifetime : lifetimes.get(family);
+    if (seconds == null) {
+      throw new UsageException(
+          database
+              + " is a TtlDB that does not record its time to live, so expired entries cannot be"
+              + " recognized; give it with --types ttl=SECONDS, or ttl=0 to import all entries");
+    }
+    return seconds;
   }
 
   /// Returns whether the loaded options are those of a TtlDB.
@@ -68,9 +93,14 @@ final class RocksOptionsFile {
       throws IOException, RocksDBException {
     if (StoreFiles.has(database, "OPTIONS-*")) {
       loadFile(options, families);
-    } else {
-      try (Options none = new Options()) {
-        for (byte[] name : RocksDB.listColumnFamilies(none, database.toString())) {
+    }
+    if (givenLifetime != null && !ttl) {
+      throw new UsageException("--types ttl needs a database that was last opened as a TtlDB");
+    }
+    // The file can be older than a column family, and a read-only database opens without some.
+    try (Options none = new Options()) {
+      for (byte[] name : RocksDB.listColumnFamilies(none, database.toString())) {
+        if (families.stream().noneMatch(known -> Arrays.equals(known.getName(), name))) {
           families.add(new ColumnFamilyDescriptor(name));
         }
       }
@@ -114,6 +144,10 @@ final class RocksOptionsFile {
       }
       if (line.startsWith("compaction_filter")) {
         ttl |= line.matches(".*=(TtlCompactionFilter|Delete By TTL).*");
+        Matcher seconds = TTL_SECONDS.matcher(line);
+        if (seconds.find()) {
+          lifetimes.put(family, Long.valueOf(seconds.group(1)));
+        }
       } else {
         rest.add(
             line.startsWith(MERGE)
@@ -146,9 +180,8 @@ final class RocksOptionsFile {
   private static String unescape(String text) {
     return ESCAPE
         .matcher(text)
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(match.group(1).replace('n', '\n').replace('r', '\r')));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(match.group(1).replace('n', '\n').replace('r', '\r')));
   }
 
   /// JNI passes a char as one byte, and a string as modified UTF-8.

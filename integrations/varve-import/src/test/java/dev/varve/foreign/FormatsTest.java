@@ -282,7 +282,7 @@ final class FormatsTest {
   }
 
   @Test
-  void maps_of_mapdb_become_keyspaces_and_the_rest_is_named() throws Exception {
+  void maps_of_mapdb_become_keyspaces_and_any_other_collection_stops_the_import() throws Exception {
     Path file = directory.resolve("maps.db");
     try (DB db = DBMaker.fileDB(file.toFile()).make()) {
       Map<byte[], byte[]> tree =
@@ -297,12 +297,19 @@ final class FormatsTest {
       any.put(7, "sieben");
       db.atomicLong("count").create().set(5);
     }
-    try (ImportFormat.Opened opened = format("mapdb").open(file, null)) {
-      assertEquals(1, opened.leftOut().size());
-      assertTrue(opened.leftOut().getFirst().startsWith("'count', "), "" + opened.leftOut());
-    }
     try (Store store = Varve.inMemory()) {
-      take(store, "mapdb", file, null);
+      Imported.assertRejected(
+          "'count' is of type AtomicLong",
+          () -> {
+            take(store, "mapdb", file, null);
+            return null;
+          });
+      assertEquals(List.of(), store.keyspaces());
+      try (ImportFormat.Opened opened = format("mapdb").open(file, null)) {
+        var maps =
+            opened.sources().stream().filter(each -> !each.keyspace().equals("count")).toList();
+        store.importFrom(maps, file, ImportMode.INTO_EMPTY, ProgressListener.NONE);
+      }
       requireNumbered(store, "tree", EngineKind.BTREE);
       assertEquals(ENTRIES, store.keyspace("hash").count());
       assertArrayEquals(

@@ -125,6 +125,27 @@ final class MapExactnessTest {
   }
 
   @Test
+  void mapdb_leaves_out_expired_entries_and_its_file_unchanged() throws Exception {
+    Path file = path.resolve("maps.db");
+    try (DB db = DBMaker.fileDB(file.toFile()).make()) {
+      var cache =
+          db.hashMap("cache", Serializer.STRING, Serializer.STRING)
+              .expireAfterCreate(300)
+              .expireAfterUpdate(3_600_000)
+              .create();
+      cache.put("renewed", "first");
+      cache.put("renewed", "second");
+      cache.put("expired", "old");
+    }
+    byte[] before = Files.readAllBytes(file);
+    Thread.sleep(310);
+    Imported imported = Imported.from(new MapDbFormat(), file, "cache", null);
+    assertEquals(Map.of("renewed", "second"), imported.entries());
+    imported.assertWarns("left out (1)");
+    assertArrayEquals(before, Files.readAllBytes(file));
+  }
+
+  @Test
   void an_unreadable_mvstore_map_does_not_block_the_others() throws Exception {
     Path file = path.resolve("maps.mv");
     try (MVStore store = MVStore.open(file.toString())) {

@@ -14,8 +14,11 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreLockedException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeSet;
@@ -28,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.BuiltinComparator;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -162,6 +167,41 @@ final class RocksExactnessTest {
     merge(" ", true);
     assertEquals(Map.of("k", "a b"), imported().entries());
     imported().assertWarns("expiry is dropped");
+  }
+
+  @Test
+  void expired_entries_are_left_out_and_an_unknown_time_to_live_must_be_given() throws Exception {
+    try (RocksDB db = open()) {
+      byte[] old =
+          ByteBuffer.allocate(5)
+              .order(ByteOrder.LITTLE_ENDIAN)
+              .put((byte) 'v')
+              .putInt((int) Instant.now().getEpochSecond() - 7200)
+              .array();
+      db.put(bytes("expired"), old);
+    }
+    options.setDisableAutoCompactions(true);
+    merge(" ", true);
+    assertEquals(Map.of("k", "a b"), imported().entries());
+    editOptions("ttl=3600;", "");
+    assertRejected("--types ttl=SECONDS", this::imported);
+    Imported live = Imported.from(new RocksFormat(), path, "default", "ttl=3600");
+    assertEquals(Map.of("k", "a b"), live.entries());
+    live.assertWarns("left out (1)");
+    assertEquals(
+        Map.of("expired", "v", "k", "a b"),
+        Imported.from(new RocksFormat(), path, "default", "ttl=0").entries());
+  }
+
+  @Test
+  void a_column_family_that_the_options_file_lacks_is_imported() throws Exception {
+    try (RocksDB db = open();
+        ColumnFamilyHandle late =
+            db.createColumnFamily(new ColumnFamilyDescriptor(bytes("late")))) {
+      db.put(late, bytes("k"), bytes("v"));
+    }
+    editOptions("(?s)\\[CFOptions \"late\"\\].*", "");
+    assertEquals(Map.of("k", "v"), Imported.from(new RocksFormat(), path, "late", null).entries());
   }
 
   @Test

@@ -55,7 +55,8 @@ final class ForeignImport {
       paramLabel = "KEYS[,VALUES]",
       description =
           "For mvstore, the key and value types: object (default), bytes, string or long. For"
-              + " rocksdb before version 7, append=DELIMITER gives the StringAppend delimiter.")
+              + " rocksdb before version 7, append=DELIMITER gives the StringAppend delimiter. For"
+              + " a TtlDB, ttl=SECONDS gives its time to live.")
   private @Nullable String types;
 
   /// Whether an option was given that an export has no use for.
@@ -105,23 +106,22 @@ final class ForeignImport {
 
   private static ImportFormat requireFormat(String product) {
     return format(product)
-        .orElseThrow(
-            () ->
-                new UsageException(
-                    isKnown(product)
-                        ? "importing from "
-                            + product
-                            + " needs the varve-import module, which is not installed; see"
-                            + " docs/data/import.md"
-                        : "unknown product '"
-                            + product
-                            + "'; "
-                            + Nearest.hint(product, ForeignKind.ids())));
+        .orElseThrow(() ->
+            new UsageException(
+                isKnown(product)
+                    ? "importing from "
+                        + product
+                        + " needs the varve-import module, which is not installed; see"
+                        + " docs/data/import.md"
+                    : "unknown product '"
+                        + product
+                        + "'; "
+                        + Nearest.hint(product, ForeignKind.ids())));
   }
 
   /// Takes in what lies at `path`.
   ///
-  /// @param console receives what was skipped or is not preserved
+  /// @param console receives what is not preserved
   ExportReport take(
       StoreAccess access, String from, Path path, ImportMode mode, Meter meter, Console console) {
     ImportFormat format = requireFormat(from);
@@ -132,9 +132,7 @@ final class ForeignImport {
       for (ImportSource each : only.isEmpty() ? opened.sources() : named(opened.sources())) {
         chosen.add(options == null ? each : new Changed(each, each.keyspace(), options));
       }
-      if (only.isEmpty()) {
-        opened.leftOut().forEach(what -> console.note("left out " + what));
-      }
+
       if (mode == ImportMode.OVERWRITE) {
         check(chosen, meter);
       }

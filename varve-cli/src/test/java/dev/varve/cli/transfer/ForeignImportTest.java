@@ -41,12 +41,12 @@ final class ForeignImportTest {
   }
 
   @Test
-  void its_keyspaces_come_in_and_what_is_left_out_is_named() throws IOException {
+  void its_keyspaces_come_in() throws IOException {
     String from = file("from", "users ada alan\nvisits ada\n");
     Ran ran = ok("import", "--from", "planted", from, text("to"));
     assertTrue(ran.text().startsWith("imported 3 entries of 2 keyspaces, "), ran.text());
     assertTrue(ran.text().contains("the count and the checksum"), ran.text());
-    assertTrue(ran.err().contains("left out 'sum', a Number"), ran.err());
+
     assertEquals("null\n", ok("-d", text("to"), "get", "-k", "users", "alan").text());
     assertTrue(ok("-d", text("to"), "keyspaces").text().contains("btree"));
     Json.check(ok("--json", "import", "--from", "planted", from, text("json")).text());

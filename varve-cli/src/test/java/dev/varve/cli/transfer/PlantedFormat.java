@@ -39,11 +39,6 @@ public final class PlantedFormat implements ImportFormat {
       }
 
       @Override
-      public List<String> leftOut() {
-        return List.of("'sum', a Number");
-      }
-
-      @Override
       public void close() {}
     };
   }
