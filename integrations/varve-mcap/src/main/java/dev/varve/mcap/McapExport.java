@@ -39,9 +39,10 @@ public final class McapExport {
   /// @param devices on a base, the devices; empty for all
   /// @param pinned whether only pinned ranges are exported
   /// @param query exports only the times of its rows: their first timestamp, and on a base their
-  ///   column `device`
+  ///   device column
   /// @param before extends each pin and match into the past
   /// @param after extends it into the future
+  /// @param partial whether to leave out the messages that cannot be exported, instead of failing
   public record Selection(
       Instant start,
       Instant end,
@@ -50,7 +51,8 @@ public final class McapExport {
       boolean pinned,
       @Nullable String query,
       Duration before,
-      Duration after) {
+      Duration after,
+      boolean partial) {
     /// Selects every message.
     public static final Selection ALL = new Selection(Instant.MIN, Instant.MAX, Set.of());
 
@@ -70,18 +72,38 @@ public final class McapExport {
     public Selection(Instant start, Instant end, Set<String> topics) {
       this(start, end, topics, Set.of(), false, null, Duration.ZERO, Duration.ZERO);
     }
+
+    /// Creates a selection that must be exported completely.
+    public Selection(
+        Instant start,
+        Instant end,
+        Set<String> topics,
+        Set<String> devices,
+        boolean pinned,
+        @Nullable String query,
+        Duration before,
+        Duration after) {
+      this(start, end, topics, devices, pinned, query, before, after, false);
+    }
+
+    /// Returns a copy with the given [#partial].
+    public Selection withPartial(boolean value) {
+      return new Selection(start, end, topics, devices, pinned, query, before, after, value);
+    }
   }
 
   /// The outcome of an export.
   ///
   /// @param missingTables selected tables that were dropped or renamed after the import
   /// @param skipped the rows whose messages cannot be rebuilt, by table
-  public record Report(long messages, List<String> missingTables, Map<String, Long> skipped) {
-    /// Creates a report without skipped rows.
-    public Report(long messages, List<String> missingTables) {
-      this(messages, missingTables, Map.of());
-    }
-  }
+  /// @param omitted why tables with messages were left out, by table
+  /// @param otherTables the tables that are no recordings, if all topics were selected
+  public record Report(
+      long messages,
+      List<String> missingTables,
+      Map<String, Long> skipped,
+      Map<String, String> omitted,
+      List<String> otherTables) {}
 
   private record Head(Message bound, MessageCursor cursor) {}
 
@@ -90,6 +112,7 @@ public final class McapExport {
   private final Clip clip;
   private final Map<String, String> missing = new TreeMap<>();
   private final List<MessageTable> tables;
+  private final OmittedTables omitted;
   private final Set<String> devices = new TreeSet<>();
   private final McapWriter writer;
   private final Map<Channel, Integer> channels = new HashMap<>();
@@ -105,6 +128,14 @@ public final class McapExport {
       Catalog.checkFormat(sql);
     }
     tables = MessageTable.all(sql, missing);
+    omitted =
+        selection.topics().isEmpty() ? OmittedTables.besides(tables, sql) : OmittedTables.NONE;
+    if (!omitted.recordings().isEmpty() && !selection.partial()) {
+      throw incomplete(
+          omitted.recordings().entrySet().stream()
+              .map(each -> "the table " + each.getKey() + ", because " + each.getValue())
+              .collect(Collectors.joining(", and ")));
+    }
     if (tables.isEmpty() && !imported) {
       throw new UsageException(
           "the store has no recording; record one, or import an MCAP file or a ROS bag first");
@@ -115,9 +146,18 @@ public final class McapExport {
     writer = new McapWriter(out, profile(imported));
   }
 
+  private static UsageException incomplete(String what) {
+    return new UsageException(
+        "the export would leave out "
+            + what
+            + "; select other messages with --topic or --start, or accept that with --partial"
+            + " (Selection.withPartial)");
+  }
+
   /// Writes a complete file to the stream, and leaves the stream open.
   ///
-  /// @throws UsageException if the store has no recording, or a selected topic is unknown
+  /// @throws UsageException if the store has no recording, a selected topic is unknown, or selected
+  ///   messages cannot be exported
   public static Report run(
       Database database, Selection selection, OutputStream out, ProgressListener listener)
       throws IOException {
@@ -141,7 +181,12 @@ public final class McapExport {
       long messages = job.writeMessages(new Ticker(listener, "exporting", "messages", -1));
       job.writeMetadataAndAttachments();
       job.writer.finish();
-      return new Report(messages, List.copyOf(job.missing.values()), job.skipped);
+      return new Report(
+          messages,
+          List.copyOf(job.missing.values()),
+          job.skipped,
+          job.omitted.recordings(),
+          job.omitted.others());
     } finally {
       if (!session.isClosed()) {
         session.rollback();
@@ -272,6 +317,15 @@ public final class McapExport {
       return false;
     }
     if (channel == null || data == null) {
+      if (!selection.partial()) {
+        throw incomplete(
+            "a row of "
+                + from.table.name
+                + " at "
+                + Instant.EPOCH.plusNanos(message.time())
+                + ", which was recorded before release 0.4.0 or whose values were changed or"
+                + " dropped");
+      }
       skipped.merge(from.table.name, 1L, Long::sum);
       return false;
     }

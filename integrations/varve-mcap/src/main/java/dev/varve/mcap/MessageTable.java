@@ -59,6 +59,7 @@ final class MessageTable {
     }
   }
 
+  final int id;
   final String name;
 
   /// By the id in templates, or in a released table by `channel_id`.
@@ -80,8 +81,9 @@ final class MessageTable {
 
   private MessageTable(Sql sql, Table table) {
     this.sql = sql;
+    id = table.id();
     name = table.name();
-    qualified = Names.quote(sql.session().schema().schemaName(table)) + "." + Names.quote(name);
+    qualified = qualified(sql.session().schema(), table);
     released = table.series() == null;
     time = table.columns().get(Math.max(0, table.timeColumn()));
     Set<String> plain = new HashSet<>();
@@ -114,6 +116,15 @@ final class MessageTable {
     hashes = paths.stream().mapToInt(Template::hash).toArray();
   }
 
+  static String qualified(Schema schema, Table table) {
+    return Names.quote(schema.schemaName(table)) + "." + Names.quote(table.name());
+  }
+
+  static boolean hasChannels(Table table) {
+    return table.series() != null
+        && table.series().fields().values().stream().anyMatch(field -> !field.channels().isEmpty());
+  }
+
   /// Returns the tables that the user may read, and adds to `missing` the imported ones that are
   /// gone, by topic.
   static List<MessageTable> all(Sql sql, Map<String, String> missing) {
@@ -121,10 +132,7 @@ final class MessageTable {
     List<MessageTable> tables = new ArrayList<>();
     Set<String> topics = new HashSet<>();
     for (Table table : schema.tables()) {
-      if (table.series() != null
-          && table.series().fields().values().stream()
-              .anyMatch(field -> !field.channels().isEmpty())
-          && sql.mayRead(schema.entry(table.id()))) {
+      if (hasChannels(table) && sql.mayRead(schema.entry(table.id()))) {
         tables.add(new MessageTable(sql, table));
         tables.getLast().channels.values().forEach(channel -> topics.add(channel.topic()));
       }

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -45,29 +47,24 @@ class McapImportTest {
   }
 
   private Path json(String topic, String... messages) throws IOException {
-    return file(
-        w -> {
-          int channel = w.channel(0, topic, "json", Map.of("a\"", "b"));
-          for (int i = 0; i < messages.length; i++) {
-            w.message(channel, i, i, i, messages[i].getBytes(UTF_8));
-          }
-        });
+    return file(w -> {
+      int channel = w.channel(0, topic, "json", Map.of("a\"", "b"));
+      for (int i = 0; i < messages.length; i++) {
+        w.message(channel, i, i, i, messages[i].getBytes(UTF_8));
+      }
+    });
   }
 
   /// Imports one message on `/t`, and returns why it was not decoded.
   private String ros(String definition, String hex) throws IOException {
-    return load(file(
-            w ->
-                w.message(
-                    w.channel(
-                        w.schema("p/msg/T", "ros2msg", definition.getBytes(UTF_8)),
-                        "/t",
-                        "cdr",
-                        Map.of()),
-                    0,
-                    0,
-                    0,
-                    HexFormat.of().parseHex(hex.replace(" ", "")))))
+    return load(file(w ->
+        w.message(
+            w.channel(
+                w.schema("p/msg/T", "ros2msg", definition.getBytes(UTF_8)), "/t", "cdr", Map.of()),
+            0,
+            0,
+            0,
+            HexFormat.of().parseHex(hex.replace(" ", "")))))
         .topics()
         .getFirst()
         .reason();
@@ -192,6 +189,30 @@ class McapImportTest {
   }
 
   @Test
+  void a_table_with_messages_that_cannot_be_exported_stops_the_export() throws IOException {
+    load(json("/t", "{\"a\":1}"));
+    query("CREATE TABLE notes (a int)");
+    query("CREATE TABLE old (ts timestamptz, topic text, a int) TIMESERIES(ts)");
+    query("CREATE TABLE renamed (file_id int, ordinal int, channel_id int, raw bytea)");
+    query("INSERT INTO old VALUES (now(), '/old', 1)");
+    query("INSERT INTO renamed VALUES (1, 1, 1, 'x')");
+    var out = new ByteArrayOutputStream();
+    String error =
+        assertThrows(
+                UsageException.class,
+                () -> McapExport.run(database, McapExport.Selection.ALL, out, _ -> true))
+            .getMessage();
+    assertTrue(error.matches(".*table old.*table renamed.*--partial.*"), error);
+    assertEquals(0, out.size());
+    var report =
+        McapExport.run(database, McapExport.Selection.ALL.withPartial(true), out, _ -> true);
+    assertEquals(Set.of("old", "renamed"), report.omitted().keySet());
+    assertEquals(List.of("notes"), report.otherTables());
+    var topic = new McapExport.Selection(Instant.MIN, Instant.MAX, Set.of("/t"));
+    assertEquals(1, McapExport.run(database, topic, out, _ -> true).messages());
+  }
+
+  @Test
   void a_lost_channel_definition_is_taken_from_the_summary() throws IOException {
     Path file = json("/t", "1", "2");
     byte[] bytes = Files.readAllBytes(file);
@@ -203,17 +224,16 @@ class McapImportTest {
   @Test
   void exports_a_half_open_range_in_time_order() throws IOException {
     Path file =
-        file(
-            w -> {
-              w.channel(0, "/a", "protobuf", Map.of("k\"", "v"));
-              w.channel(0, "/b", "cdr", Map.of());
-              for (int i = 0; i < 100; i++) {
-                w.message(1 + i % 2, i, 9900 - i * 100L, -1, new byte[] {(byte) i});
-              }
-              w.attachment(2000, 1, "inside", "text/plain", new byte[] {1});
-              w.attachment(9000, 1, "outside", "text/plain", new byte[] {2});
-              w.metadata("robot", Map.of("serial", "7"));
-            });
+        file(w -> {
+          w.channel(0, "/a", "protobuf", Map.of("k\"", "v"));
+          w.channel(0, "/b", "cdr", Map.of());
+          for (int i = 0; i < 100; i++) {
+            w.message(1 + i % 2, i, 9900 - i * 100L, -1, new byte[] {(byte) i});
+          }
+          w.attachment(2000, 1, "inside", "text/plain", new byte[] {1});
+          w.attachment(9000, 1, "outside", "text/plain", new byte[] {2});
+          w.metadata("robot", Map.of("serial", "7"));
+        });
     load(file);
     var range =
         new McapExport.Selection(

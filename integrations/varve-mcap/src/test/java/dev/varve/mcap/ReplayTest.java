@@ -2,8 +2,10 @@ package dev.varve.mcap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.RecordKind;
 import dev.varve.mcap.message.JsonDecoder;
 import dev.varve.sql.ingest.Channel;
@@ -153,23 +155,22 @@ string s\
   @Test
   void random_messages_come_back_byte_for_byte() throws IOException {
     Path file =
-        load(
-            w -> {
-              int ros =
-                  w.channel(
-                      w.schema("a/msg/T", "ros2msg", DEFINITION.getBytes(UTF_8)),
-                      "/ros",
-                      "cdr",
-                      Map.of());
-              int json = w.channel(0, "/json", "json", Map.of());
-              for (int i = 0; i < 300; i++) {
-                w.message(
-                    ros, i, i / 50 * 700L, i, cdr(i == 7 ? 1_100_000 : i, i == 9 ? 70_000 : i % 3));
-                byte[] text = json(2).getBytes(UTF_8);
-                text[random.nextInt(text.length)] ^= (byte) (i % 9 == 0 ? random.nextInt() : 0);
-                w.message(json, i, i / 50 * 700L, i, text);
-              }
-            });
+        load(w -> {
+          int ros =
+              w.channel(
+                  w.schema("a/msg/T", "ros2msg", DEFINITION.getBytes(UTF_8)),
+                  "/ros",
+                  "cdr",
+                  Map.of());
+          int json = w.channel(0, "/json", "json", Map.of());
+          for (int i = 0; i < 300; i++) {
+            w.message(
+                ros, i, i / 50 * 700L, i, cdr(i == 7 ? 1_100_000 : i, i == 9 ? 70_000 : i % 3));
+            byte[] text = json(2).getBytes(UTF_8);
+            text[random.nextInt(text.length)] ^= (byte) (i % 9 == 0 ? random.nextInt() : 0);
+            w.message(json, i, i / 50 * 700L, i, text);
+          }
+        });
     query("ALTER TABLE ros RENAME r TO ranges");
     assertEquals(Recordings.messages(file), Recordings.messages(export(McapExport.Selection.ALL)));
     assertEquals(
@@ -182,9 +183,13 @@ string s\
     query(
         "UPDATE ros SET _message = set_byte(_message, 9 + sequence::int % 40, sequence::int % 256)"
             + " WHERE sequence > 99");
+    assertThrows(UsageException.class, () -> export(McapExport.Selection.ALL));
     var report =
         McapExport.run(
-            database, McapExport.Selection.ALL, OutputStream.nullOutputStream(), _ -> true);
+            database,
+            McapExport.Selection.ALL.withPartial(true),
+            OutputStream.nullOutputStream(),
+            _ -> true);
     assertEquals(600, report.messages() + report.skipped().get("ros"));
   }
 
@@ -223,26 +228,24 @@ string s\
   @Test
   void clips_of_a_range_a_pin_or_a_query_have_the_latched_messages() throws IOException {
     var _ =
-        load(
-            w -> {
-              int map = w.channel(0, "/map", "json", Map.of("latching", "1"));
-              int frames =
-                  w.channel(
-                      w.schema("tf2_msgs/msg/TFMessage", "jsonschema", new byte[0]),
-                      "/tf_static",
-                      "json",
-                      Map.of(Channel.QOS, "- depth: 1\n  durability: 1"));
-              int scan =
-                  w.channel(0, "/scan", "json", Map.of(Channel.QOS, "- durability: volatile"));
-              for (int i = 0; i < 40; i++) {
-                w.message(
-                    i < 2 ? frames : i % 10 == 2 ? map : scan,
-                    0,
-                    i * SECOND,
-                    0,
-                    Integer.toString(i).getBytes(UTF_8));
-              }
-            });
+        load(w -> {
+          int map = w.channel(0, "/map", "json", Map.of("latching", "1"));
+          int frames =
+              w.channel(
+                  w.schema("tf2_msgs/msg/TFMessage", "jsonschema", new byte[0]),
+                  "/tf_static",
+                  "json",
+                  Map.of(Channel.QOS, "- depth: 1\n  durability: 1"));
+          int scan = w.channel(0, "/scan", "json", Map.of(Channel.QOS, "- durability: volatile"));
+          for (int i = 0; i < 40; i++) {
+            w.message(
+                i < 2 ? frames : i % 10 == 2 ? map : scan,
+                0,
+                i * SECOND,
+                0,
+                Integer.toString(i).getBytes(UTF_8));
+          }
+        });
     assertEquals(
         "15:0 15:1 15:12 15:15",
         texts(
@@ -284,18 +287,17 @@ string s\
             + " channel_id BIGINT, sequence BIGINT, publish_time BIGINT, raw BYTEA, PRIMARY KEY"
             + " (ts, log_time, file_id, ordinal))");
     Path file =
-        load(
-            w ->
-                w.message(
-                    w.channel(
-                        w.schema("a/msg/T", "ros2msg", "int8[2] r".getBytes(UTF_8)),
-                        "/t",
-                        "cdr",
-                        Map.of("latching", "1")),
-                    1,
-                    2,
-                    3,
-                    new byte[] {0, 1, 0, 0, -1, 5}));
+        load(w ->
+            w.message(
+                w.channel(
+                    w.schema("a/msg/T", "ros2msg", "int8[2] r".getBytes(UTF_8)),
+                    "/t",
+                    "cdr",
+                    Map.of("latching", "1")),
+                1,
+                2,
+                3,
+                new byte[] {0, 1, 0, 0, -1, 5}));
     assertEquals("[[[-1,5], 6]]", query("SELECT r, length(raw) FROM t"));
     assertEquals(Recordings.messages(file), Recordings.messages(export(McapExport.Selection.ALL)));
     assertTrue(

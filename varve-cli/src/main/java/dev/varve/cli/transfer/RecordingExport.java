@@ -92,6 +92,12 @@ public final class RecordingExport {
       description = "The time after each match or pin. Default: 5s with --query.")
   private @Nullable String after;
 
+  @Option(
+      names = "--partial",
+      description =
+          "For MCAP: leave out the tables and rows that cannot be exported, instead of failing.")
+  private boolean partial;
+
   RecordingExport() {}
 
   boolean isAsked() {
@@ -101,6 +107,9 @@ public final class RecordingExport {
   /// Returns the given options in the form that [#write] reads.
   private List<String> arguments() {
     List<String> words = new ArrayList<>(pinned ? List.of("--pinned") : List.of());
+    if (partial) {
+      words.add("--partial");
+    }
     BiConsumer<String, @Nullable String> add =
         (name, value) -> {
           if (value != null) {
@@ -154,7 +163,8 @@ public final class RecordingExport {
         pinned,
         query,
         margin(before),
-        margin(after));
+        margin(after),
+        partial);
   }
 
   private Duration margin(@Nullable String given) {
@@ -170,21 +180,28 @@ public final class RecordingExport {
   private static void warn(McapExport.Report report, Consumer<String> warnings) {
     report
         .missingTables()
-        .forEach(
-            table ->
-                warnings.accept(
-                    "warning: left out the table " + table + ", which was dropped or renamed"));
+        .forEach(table ->
+            warnings.accept(
+                "warning: left out the table " + table + ", which was dropped or renamed"));
+    report
+        .omitted()
+        .forEach((table, why) ->
+            warnings.accept("warning: left out the table " + table + ", because " + why));
+    if (!report.otherTables().isEmpty()) {
+      warnings.accept(
+          "not exported, because they are no recordings: "
+              + String.join(", ", report.otherTables()));
+    }
     report
         .skipped()
-        .forEach(
-            (table, rows) ->
-                warnings.accept(
-                    "warning: left out "
-                        + Amounts.count(rows, "row")
-                        + " of "
-                        + table
-                        + ": they were recorded before release 0.4.0, or their values were changed"
-                        + " or dropped"));
+        .forEach((table, rows) ->
+            warnings.accept(
+                "warning: left out "
+                    + Amounts.count(rows, "row")
+                    + " of "
+                    + table
+                    + ": they were recorded before release 0.4.0, or their values were changed"
+                    + " or dropped"));
   }
 
   int fetch(VarveCommand root, Path file) throws IOException {
