@@ -8,6 +8,7 @@ import dev.varve.cluster.backup.Point;
 import dev.varve.cluster.backup.ShardLog;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.storage.Member;
+import dev.varve.kv.Change;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /// The archive of one backup, as the leader of shard 0 directs it. Each shard's leader appends to a
@@ -30,7 +32,8 @@ final class ArchiveRun {
   /// The result of an [Append].
   ///
   /// @param gap why the log cannot continue, or empty
-  record Appended(long bytes, String gap) {}
+  /// @param quietUntil a time before which no entry changed data; null from an older node
+  record Appended(long bytes, String gap, @Nullable Long quietUntil) {}
 
   private static final Jobs.Kind<Append, Appended> APPEND =
       new Jobs.Kind<>("append-log", Append.class, Appended.class);
@@ -52,6 +55,9 @@ final class ArchiveRun {
   private List<LayoutStatus.Range> slots = List.of();
   private long made;
   private long pointsBytes;
+
+  /// A time before which the tails have changed no data since the last point.
+  private final AtomicLong quietUntil = new AtomicLong(Long.MAX_VALUE);
 
   ArchiveRun(Jobs jobs, Peers peers, Volumes volumes, BackupRun.Start backup) {
     this.jobs = jobs;
@@ -75,6 +81,7 @@ final class ArchiveRun {
           }
           // The archive of a backup in progress may still need this span.
           replica.keepLogAfter(append.span.after());
+          AtomicLong firstChange = new AtomicLong(Long.MAX_VALUE);
           try {
             long bytes =
                 ShardLog.append(
@@ -83,12 +90,17 @@ final class ArchiveRun {
                     append.span,
                     index -> {
                       cancellation.run();
-                      return replica.entry(index);
+                      List<Change> entry = replica.entry(index);
+                      if (entry != null && entry.stream().anyMatch(ShardLog::isArchived)) {
+                        firstChange.accumulateAndGet(
+                            replica.notAcknowledgedBefore(index), Math::min);
+                      }
+                      return entry;
                     },
                     keys);
-            return new Appended(bytes, "");
+            return new Appended(bytes, "", firstChange.get());
           } catch (ShardLog.GapException e) {
-            return new Appended(0, String.valueOf(e.getMessage()));
+            return new Appended(0, String.valueOf(e.getMessage()), 0L);
           }
         });
   }
@@ -103,13 +115,10 @@ final class ArchiveRun {
     }
     List<ShardLog.Span> spans = new ArrayList<>();
     cut.indexes()
-        .forEach(
-            (shard, last) ->
-                spans.add(new ShardLog.Span(shard, requireNonNull(indexes.get(shard)), last)));
+        .forEach((shard, last) ->
+            spans.add(new ShardLog.Span(shard, requireNonNull(indexes.get(shard)), last)));
     spans.removeIf(span -> span.last() == span.after());
-    if (spans.isEmpty()) {
-      return;
-    }
+
     appendAll(spans, cancellation);
     cancellation.run();
     List<LayoutStatus.Range> owners = BackupRun.ranges(cut.slots());
@@ -119,12 +128,14 @@ final class ArchiveRun {
             backup.made(),
             Math.max(time, made + 1),
             owners.equals(slots) ? List.of() : owners,
-            spans.stream().map(span -> end(span.shard())).toList());
+            spans.stream().map(span -> end(span.shard())).toList(),
+            Math.min(quietUntil.get(), time));
     pointsBytes = point.appendTo(volumes.local(backup.series()), points, pointsBytes);
     tails.forEach((shard, tail) -> recordedFiles.put(shard, tail.log.file()));
     indexes = cut.indexes();
     slots = owners;
     made = point.made();
+    quietUntil.set(Long.MAX_VALUE);
   }
 
   /// One shard's failure does not cancel the others, which would then need new files.
@@ -166,6 +177,7 @@ final class ArchiveRun {
       if (!result.gap.isEmpty()) {
         throw new ShardLog.GapException(result.gap);
       }
+      quietUntil.accumulateAndGet(result.quietUntil == null ? 0 : result.quietUntil, Math::min);
       tail = new Tail(tail.node, new Manifest.Log(tail.log.file(), result.bytes), span.last());
     }
     tails.put(shard, tail);

@@ -22,11 +22,15 @@ import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Backups and recovery per shard, on one node.
@@ -98,13 +102,10 @@ final class BackupService implements ShardBackups, AutoCloseable {
   public BackupReport backup(String name, boolean full) {
     long began = System.nanoTime();
     BackupInfo made =
-        direct(
-            stop -> {
-              BackupRun run = new BackupRun(jobs, status, sharding, volumes, name, full, stop);
-              return archiving && name.equals(scheduled())
-                  ? archives.follow(run)
-                  : run.run(_ -> {});
-            });
+        direct(stop -> {
+          BackupRun run = new BackupRun(jobs, status, sharding, volumes, name, full, stop);
+          return archiving && name.equals(scheduled()) ? archives.follow(run) : run.run(_ -> {});
+        });
     return new BackupReport(
         made, made.sequenceNumber(), Duration.ofNanos(System.nanoTime() - began));
   }
@@ -115,17 +116,32 @@ final class BackupService implements ShardBackups, AutoCloseable {
   }
 
   @Override
-  public boolean backUpOnSchedule(BackupRetention retention) {
+  public boolean hasCurrentData() {
+    Replica first = status.replicas().first();
+    return status.formation().refusal() == null && (first.leads() || first.isFreshForClient());
+  }
+
+  @Override
+  public String clusterName() {
+    return Objects.toString(status.formation().id(), "");
+  }
+
+  @Override
+  public Optional<Instant> backUpOnSchedule(
+      Predicate<Instant> isRecent, BackupRetention retention) {
     if (!status.replicas().first().leads()) {
-      return false;
+      return Optional.empty();
     }
     String name = scheduled();
     try {
-      var _ = backup(name, false);
+      Instant newest = direct(stop -> volumes.series(name, stop).newestTime()).orElse(null);
+      if (newest == null || !isRecent.test(newest)) {
+        newest = backup(name, false).backup().made();
+      }
       var _ = prune(name, retention);
-      return true;
+      return Optional.of(newest);
     } catch (CancellationException e) {
-      return false; // The next leader takes the next backup.
+      return Optional.empty(); // The next leader takes the backup.
     }
   }
 

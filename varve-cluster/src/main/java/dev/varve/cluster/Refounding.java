@@ -45,16 +45,32 @@ public final class Refounding {
   /// @param name a series in the `backup-dir` of every node
   /// @param number 0 for the newest, with its archived log
   /// @param replicas the copies of each data shard, or 0 for as many as before
-  /// @param time selects the latest state up to it, in place of a number
-  public record Source(String name, long number, int replicas, @Nullable Instant time) {
+  /// @param time selects the state at that time, in place of a number
+  /// @param orEarlier whether to accept an earlier state if the backups do not hold that one
+  public record Source(
+      String name, long number, int replicas, @Nullable Instant time, boolean orEarlier) {
     public Source {
       if (number != 0 && time != null) {
         throw new UsageException("give either --backup or --to-time");
+      }
+      if (orEarlier && time == null) {
+        throw new UsageException("--or-earlier needs --to-time");
       }
     }
 
     public Source(String name, long number, int replicas) {
       this(name, number, replicas, null);
+    }
+
+    public Source(String name, long number, int replicas, @Nullable Instant time) {
+      this(name, number, replicas, time, false);
+    }
+
+    private Manifest findIn(Series series) {
+      if (time == null) {
+        return series.findWithLog(number);
+      }
+      return orEarlier ? series.findUpTo(time) : series.findAt(time);
     }
   }
 
@@ -68,8 +84,7 @@ public final class Refounding {
       throw new UsageException("a shard has at most " + Controller.REPLICAS_MAX + " replicas");
     }
     Series series = Series.at(Maintenance.backupDirectory(config, source.name));
-    Manifest manifest =
-        source.time == null ? series.findWithLog(source.number) : series.findUpTo(source.time);
+    Manifest manifest = source.findIn(series);
     Charter charter = awaiting(UUID.randomUUID(), nodes);
     Disk disk = Disk.of(OsFileSystem.INSTANCE, ClusterNode.storeOptions(config), directory.keys());
     NodeDirectory next = directory.prepare(settings, key);
@@ -125,18 +140,17 @@ public final class Refounding {
 
   /// The shards themselves said which slots they owned at the cut; the stored map may be ahead.
   private static Layout unplaced(Layout stored, Manifest manifest, int replicas) {
-    return stored.edit(
-        draft -> {
-          draft.replicas = replicas == 0 ? draft.replicas : replicas;
-          draft.slots.clear();
-          draft.slots.addAll(manifest.slots());
-          draft.migrations.clear();
-          draft.leaving.clear();
-          draft.shards.clear();
-          manifest.shards().stream()
-              .filter(part -> part.shard() != 0)
-              .forEach(part -> draft.put(new Layout.Shard(part.shard(), -1, 0, false, List.of())));
-        });
+    return stored.edit(draft -> {
+      draft.replicas = replicas == 0 ? draft.replicas : replicas;
+      draft.slots.clear();
+      draft.slots.addAll(manifest.slots());
+      draft.migrations.clear();
+      draft.leaving.clear();
+      draft.shards.clear();
+      manifest.shards().stream()
+          .filter(part -> part.shard() != 0)
+          .forEach(part -> draft.put(new Layout.Shard(part.shard(), -1, 0, false, List.of())));
+    });
   }
 
   /// Makes this node the only member of shard 0 after that shard's majority is lost. Its data
@@ -178,11 +192,10 @@ public final class Refounding {
     try (ShardStore data = new ShardStore(disk, directory.shard(0))) {
       Layout layout =
           data.layout()
-              .edit(
-                  draft -> {
-                    draft.nextId += ID_GAP;
-                    draft.leaving.clear();
-                  });
+              .edit(draft -> {
+                draft.nextId += ID_GAP;
+                draft.leaving.clear();
+              });
       data.store().checkpoint(ShardStore.directory(ready));
       new Snapshots(disk, ready).found(self, charter, List.of(ShardStore.save(layout)));
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
@@ -41,6 +42,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Backups of the shards, and restores of whole clusters. Every node has its own `backup-dir`.
@@ -228,6 +231,36 @@ final class ClusterBackupTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void the_first_scheduled_backup_starts_at_once_and_a_restart_adds_none(boolean ofShards) {
+    Path shared = root.resolve("shared");
+    try (TestCluster cluster = new TestCluster(root)) {
+      cluster.memory = "48MiB";
+      cluster.settings =
+          config ->
+              config
+                  .with("backup-dir", shared.toString())
+                  .with("backup-shards", "" + ofShards)
+                  .with("backup-interval", "1d");
+      cluster.add(0, false);
+      for (int life = 0; life < 2; life++) {
+        Nodes.await(() -> cluster.call(0, "INFO persistence"), () -> reportsBackups(cluster, 0));
+        String name = "scheduled" + (ofShards ? "-" + cluster.directory(0).clusterId() : "");
+        assertEquals(
+            List.of(1L),
+            Series.orStoreBackups(shared.resolve(name)).list().stream()
+                .map(BackupInfo::number)
+                .toList());
+        if (life == 0) {
+          cluster.stop(0);
+          cluster.start(0);
+        }
+      }
+    }
+  }
+
   private static byte[] value(int key, int bytes) {
     byte[] value = new byte[bytes];
     new Random(key).nextBytes(value);
@@ -245,26 +278,24 @@ final class ClusterBackupTest {
           () -> {
             Map<Integer, List<Integer>> sent = Map.copyOf(open);
             open.clear();
-            sent.forEach(
-                (port, all) -> {
-                  for (List<Integer> some :
-                      all.stream().gather(Gatherers.windowFixed(64)).toList()) {
-                    some.forEach(key -> client.at(port).send(command.apply(key)));
-                    client.at(port).flush();
-                    for (int key : some) {
-                      Reply reply = client.at(port).read();
-                      if (reply instanceof Reply.Failure
-                          && Nodes.text(reply)
-                              .matches("-(MOVED|TRYAGAIN|CLUSTERDOWN|UNCERTAIN|NOSPACE) .*")) {
-                        open.computeIfAbsent(
-                                Nodes.movedTo(Nodes.text(reply), port), _ -> new ArrayList<>())
-                            .add(key);
-                      } else {
-                        check.accept(reply, key);
-                      }
-                    }
+            sent.forEach((port, all) -> {
+              for (List<Integer> some : all.stream().gather(Gatherers.windowFixed(64)).toList()) {
+                some.forEach(key -> client.at(port).send(command.apply(key)));
+                client.at(port).flush();
+                for (int key : some) {
+                  Reply reply = client.at(port).read();
+                  if (reply instanceof Reply.Failure
+                      && Nodes.text(reply)
+                          .matches("-(MOVED|TRYAGAIN|CLUSTERDOWN|UNCERTAIN|NOSPACE) .*")) {
+                    open.computeIfAbsent(
+                            Nodes.movedTo(Nodes.text(reply), port), _ -> new ArrayList<>())
+                        .add(key);
+                  } else {
+                    check.accept(reply, key);
                   }
-                });
+                }
+              }
+            });
             return open.isEmpty();
           });
     }

@@ -2,6 +2,7 @@ package dev.varve.cluster;
 
 import static dev.varve.cluster.TableBackupTest.sql;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.backup.Directory;
@@ -12,6 +13,7 @@ import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.EncryptionKey;
+import dev.varve.kv.FormatException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import java.io.File;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -179,6 +182,44 @@ final class PointInTimeTest {
       assertFilled(next);
       assertEquals("3", next.call(0, "GET disturbed"));
       assertEquals(slots, next.node(0).layout().slots());
+    }
+  }
+
+  @Test
+  void a_time_between_two_points_is_exact_until_the_first_write() {
+    try (TestCluster cluster = create("quiet")) {
+      form(cluster, 1);
+      fill(cluster);
+      Path directory = root.resolve("shared").resolve(series);
+      Supplier<Instant> end = () -> Series.at(directory).findWithLog(0).info().made();
+      Supplier<Instant> next =
+          () -> {
+            Instant last = end.get();
+            Nodes.await(() -> "an idle cluster adds no point", () -> end.get().isAfter(last));
+            return end.get();
+          };
+      var _ = next.get();
+      Instant before = next.get();
+      Nodes.await(() -> "the clock is behind", () -> Instant.now().isAfter(before.plusMillis(30)));
+      cluster.call(0, "SET a 2");
+      Instant written = Instant.now();
+      var _ = next.get();
+      var _ = next.get();
+      Series backups = Series.at(directory);
+      assertEquals(before, backups.findAt(before.plusMillis(15)).info().made());
+      assertTrue(
+          !isExact(backups, written) || backups.findAt(written).info().made().isAfter(before));
+
+      assertFalse(isExact(backups, Instant.MAX));
+    }
+  }
+
+  private static boolean isExact(Series backups, Instant time) {
+    try {
+      var _ = backups.findAt(time);
+      return true;
+    } catch (FormatException _) {
+      return false;
     }
   }
 

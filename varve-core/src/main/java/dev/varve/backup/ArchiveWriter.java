@@ -14,7 +14,6 @@ import dev.varve.fs.PendingFile;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
-import dev.varve.kv.History;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -24,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Extends the archive of a backup: a copy of the log segments that were written after it.
@@ -33,15 +33,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time, while the directory is locked
 public final class ArchiveWriter {
+  /// Above the number of any file of a backup, whose count is unknown while it runs.
+  private static final int FIRST_DATA_AHEAD = 1_000_000;
+
   private final BackupDirectory directory;
   private final FileSystem fs;
   private final ByteProgress progress;
-  private final BackupManifest last;
+  private BackupManifest last;
   private final Map<String, BackupFile> files = new LinkedHashMap<>();
   private final List<BackupPart> added = new ArrayList<>();
   private final Sha256 sha256 = new Sha256();
   private final byte[] buffer = new byte[BackupPart.BYTES];
   private int nextData;
+
+  /// Whether the backup is still being written, so that no manifest may be published.
+  private boolean ahead;
 
   /// @param last the archive, or the backup if it has none yet
   ArchiveWriter(BackupDirectory directory, BackupManifest last, ByteProgress progress) {
@@ -55,6 +61,32 @@ public final class ArchiveWriter {
         files.put(file.name(), file);
         nextData = Math.max(nextData, file.parts().getFirst().file() + 1);
       }
+    }
+  }
+
+  /// Starts the archive of a backup that is still being written; see [#follow].
+  ///
+  /// @param cut has the number and the last commit of that backup
+  static ArchiveWriter ahead(BackupDirectory directory, BackupManifest cut, ByteProgress progress) {
+    ArchiveWriter writer = new ArchiveWriter(directory, cut, progress);
+    writer.ahead = true;
+    writer.nextData = FIRST_DATA_AHEAD;
+    return writer;
+  }
+
+  /// Publishes what was archived while the backup was being written.
+  void follow(BackupManifest backup) throws IOException {
+    ahead = false;
+    if (last.isArchive()) {
+      BackupManifest archive = last;
+      last = backup;
+      publish(
+          archive.sequence(),
+          archive.envelope().createdMillis(),
+          archive.files(),
+          backup.lineage());
+    } else {
+      last = backup;
     }
   }
 
@@ -82,7 +114,7 @@ public final class ArchiveWriter {
     try (DirectoryLock _ = directory.lock()) {
       BackupDirectory.Content content = directory.list();
       Histories.Place place = Histories.locate(directory, content, source);
-      if (place.own() == null) {
+      if (place.own() == null || content.retired().contains(place.own().number())) {
         return null;
       }
       long number = place.own().number();
@@ -128,7 +160,7 @@ public final class ArchiveWriter {
         : null;
   }
 
-  /// Describes the archive as it was found, or the backup if there is none.
+  /// Describes the archive as it was found or last extended, or the backup if there is none.
   public BackupInfo found() {
     return last.info();
   }
@@ -229,6 +261,13 @@ public final class ArchiveWriter {
     files.put(segment.name(), new BackupFile(segment.name(), BackupFile.Role.HISTORY, parts));
   }
 
+  /// Returns the data files that this writer may have created for a backup in progress.
+  List<Data> dataAhead() {
+    return IntStream.range(FIRST_DATA_AHEAD, nextData)
+        .mapToObj(file -> new Data(last.number(), file))
+        .toList();
+  }
+
   private MemorySegment slice(int offset, int length) {
     return MemorySegment.ofArray(buffer).asSlice(offset, length);
   }
@@ -239,7 +278,7 @@ public final class ArchiveWriter {
   /// @param millis the time at which the log was read
   /// @throws CorruptionException if the read-back fails
   /// @throws IOException if an I/O error occurs
-  public BackupInfo finish(long sequence, long millis, History history) throws IOException {
+  public BackupInfo finish(long sequence, long millis, BackupSource source) throws IOException {
     StoreId store = last.envelope().store();
     if (!directory.medium().checksWrites()) {
       try (PartReader reader = new PartReader(directory, store)) {
@@ -248,16 +287,24 @@ public final class ArchiveWriter {
         }
       }
     }
-    Lineage lineage = last.lineage().withSource(history);
+    added.clear();
+    publish(sequence, millis, List.copyOf(files.values()), last.lineage().withSource(source));
+    return last.info();
+  }
+
+  private void publish(long sequence, long millis, List<BackupFile> segments, Lineage lineage)
+      throws IOException {
     BackupManifest archive =
         new BackupManifest(
             BackupManifest.newEnvelope(
-                store, BackupManifest.ARCHIVE, last.number(), millis, lineage),
+                last.envelope().store(), BackupManifest.ARCHIVE, last.number(), millis, lineage),
             sequence,
             last.isArchive() ? last.historyFrom() : last.sequence(),
-            List.copyOf(files.values()),
+            segments,
             lineage);
-    directory.publish(archive);
-    return archive.info();
+    if (!ahead) {
+      directory.publish(archive);
+    }
+    last = archive;
   }
 }

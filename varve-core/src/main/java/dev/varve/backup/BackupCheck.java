@@ -3,6 +3,7 @@ package dev.varve.backup;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.VerifyReport;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Lists the backups in a directory, or reads all of them and says what is wrong.
 ///
@@ -72,6 +74,24 @@ public final class BackupCheck {
     BackupDirectory directory = new BackupDirectory(fs, path);
     Histories histories = new Histories(directory, directory.list());
     return histories.all().stream().map(histories::describe).toList();
+  }
+
+  /// Returns the newest backup of the history that a store continues, or null.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public static @Nullable BackupInfo newest(FileSystem fs, Path path, BackupSource source)
+      throws IOException {
+    BackupDirectory directory = new BackupDirectory(fs, path);
+    directory.medium().createDirectory();
+    BackupDirectory.Content content = directory.list();
+    BackupManifest end = Histories.locate(directory, content, source).own();
+    try {
+      return end == null || content.retired().contains(end.number())
+          ? null
+          : directory.read(end.number()).info();
+    } catch (CorruptionException _) {
+      return null;
+    }
   }
 
   /// Reads every byte that a backup needs.

@@ -76,12 +76,18 @@ final class BackupDirectory {
   Content list() throws IOException {
 
     Content content =
-        new Content(new TreeSet<>(), new TreeSet<>(), new ArrayList<>(), new ArrayList<>());
+        new Content(
+            new TreeSet<>(),
+            new TreeSet<>(),
+            new TreeSet<>(),
+            new ArrayList<>(),
+            new ArrayList<>());
     String foreign = "";
     for (String name : medium.list()) {
       switch (BackupFileName.parse(name)) {
         case BackupFileName.Manifest(long backup) -> content.backups.add(backup);
         case BackupFileName.Archive(long backup) -> content.archives.add(backup);
+        case BackupFileName.Retired(long backup) -> content.retired.add(backup);
         case BackupFileName.Data data -> content.data.add(data);
         case BackupFileName.Temporary _ -> content.temporary.add(name);
         case BackupFileName.Lock _ -> {}
@@ -104,17 +110,20 @@ final class BackupDirectory {
   ///
   /// @param backups the numbers of the manifests
   /// @param archives the numbers of the backups with an archive
+  /// @param retired the numbers of the backups with which a retired history ends
   /// @param data files of data
   /// @param temporary what was not finished
   record Content(
       NavigableSet<Long> backups,
       NavigableSet<Long> archives,
+      NavigableSet<Long> retired,
       List<BackupFileName.Data> data,
       List<String> temporary) {
     /// A number that no file has had, as far as can be seen.
     long nextNumber() {
       long highest = backups.isEmpty() ? 0 : backups.last();
       highest = archives.isEmpty() ? highest : Math.max(highest, archives.last());
+      highest = retired.isEmpty() ? highest : Math.max(highest, retired.last());
       for (BackupFileName.Data file : data) {
         highest = Math.max(highest, file.backup());
       }

@@ -23,6 +23,14 @@ sealed interface BackupFileName {
     }
   }
 
+  /// Marks the history that ends with this backup as retired.
+  record Retired(long backup) implements BackupFileName {
+    @Override
+    public String toString() {
+      return String.format(Locale.ROOT, "backup-%010d.retired", backup);
+    }
+  }
+
   /// Parts that a backup added, of one file of its store.
   record Data(long backup, int file) implements BackupFileName {
     @Override
@@ -53,7 +61,9 @@ sealed interface BackupFileName {
     if (name.endsWith(StoreFileName.TEMPORARY_SUFFIX)) {
       String plain = name.substring(0, name.length() - StoreFileName.TEMPORARY_SUFFIX.length());
       BackupFileName finished = parse(plain);
-      return finished instanceof Manifest || finished instanceof Archive
+      return finished instanceof Manifest
+              || finished instanceof Archive
+              || finished instanceof Retired
           ? new Temporary()
           : new Foreign();
     }
@@ -64,6 +74,8 @@ sealed interface BackupFileName {
         long backup = Long.parseLong(matcher.group(1));
         if (matcher.group(2) != null) {
           parsed = new Data(backup, Integer.parseInt(matcher.group(2)));
+        } else if (name.endsWith(".retired")) {
+          parsed = new Retired(backup);
         } else {
           parsed = name.endsWith(".archive") ? new Archive(backup) : new Manifest(backup);
         }
@@ -77,7 +89,7 @@ sealed interface BackupFileName {
   /** Compiled once. */
   final class Patterns {
     private static final Pattern NAME =
-        Pattern.compile("backup-(\\d{10,})(?:-(\\d{6,})\\.data|\\.manifest|\\.archive)");
+        Pattern.compile("backup-(\\d{10,})(?:-(\\d{6,})\\.data|\\.manifest|\\.archive|\\.retired)");
 
     private Patterns() {}
   }

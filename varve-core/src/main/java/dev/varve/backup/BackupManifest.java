@@ -44,13 +44,7 @@ record BackupManifest(
   /// Returns the envelope of a new manifest, with the lowest version that can hold its lineage.
   static Envelope newEnvelope(
       StoreId store, long scope, long number, long millis, Lineage lineage) {
-    return new Envelope(
-        FileKind.BACKUP,
-        lineage.equals(Lineage.first(store)) ? 1 : 2,
-        store,
-        scope,
-        number,
-        millis);
+    return new Envelope(FileKind.BACKUP, lineage.version(store), store, scope, number, millis);
   }
 
   long number() {
@@ -185,7 +179,8 @@ record BackupManifest(
     }
     return envelope.version() == 1
         ? new BackupManifest(envelope, sequence, historyFrom, files)
-        : new BackupManifest(envelope, sequence, historyFrom, files, Lineage.read(source));
+        : new BackupManifest(
+            envelope, sequence, historyFrom, files, Lineage.read(source, envelope.version()));
   }
 
   /** How many there are of what takes at least so many bytes. */

@@ -2,6 +2,7 @@ package dev.varve.backup;
 
 import dev.varve.backup.BackupFileName.Data;
 import dev.varve.backup.BackupFileName.Manifest;
+import dev.varve.backup.BackupFileName.Retired;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
 import dev.varve.kv.BackupInfo;
@@ -9,6 +10,7 @@ import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /// Removes backups, and data that none needs.
 ///
@@ -34,19 +37,28 @@ public final class BackupPruning {
 
   /// Removes all backups but those that `retention` keeps.
   ///
+  /// @param history the only history to prune, or null for each
   /// @param nowMillis what ages are counted from
   /// @throws dev.varve.kv.CorruptionException when a manifest is damaged: what it needs is unknown,
   ///   and nothing was removed
   /// @throws dev.varve.fs.LockHeldException when somebody changes the directory now
   /// @throws IOException when the device refuses
   public static PruneReport prune(
-      FileSystem fs, Path path, BackupRetention retention, long nowMillis, ByteProgress progress)
+      FileSystem fs,
+      Path path,
+      @Nullable Long history,
+      BackupRetention retention,
+      long nowMillis,
+      ByteProgress progress)
       throws IOException {
     return prune(
         fs,
         path,
         (histories, backup) ->
-            histories.isAmongLast(backup, retention.last())
+            (history != null
+                    && histories.named(history).number()
+                        != histories.owner(histories.named(backup.lineage().number())).number())
+                || histories.isAmongLast(backup, retention.last())
                 || nowMillis - backup.envelope().createdMillis() < retention.newerThan().toMillis(),
         progress);
   }
@@ -68,6 +80,34 @@ public final class BackupPruning {
           return keeps;
         },
         progress);
+  }
+
+  /// Marks a history as replaced by another, until its store takes a further backup.
+  ///
+  /// @throws IOException if an I/O error occurs, or the directory is locked
+  public static void retire(FileSystem fs, Path path, long history) throws IOException {
+    BackupDirectory directory = new BackupDirectory(fs, path);
+    BackupDirectory.Content _ = directory.list();
+    try (DirectoryLock _ = directory.lock()) {
+      Histories histories = new Histories(directory, directory.list());
+      Histories.Branch branch = histories.named(history);
+      if (branch.retired()) {
+        return;
+      }
+      if (Histories.current(histories.all()).size() == 1) {
+        throw new UsageException(
+            "history "
+                + history
+                + " is the only current one in "
+                + path
+                + "; first back up the store that replaces it");
+      }
+      directory
+          .medium()
+          .publish(
+              new Retired(branch.end().number()).toString(),
+              "varve-retired 1\n".getBytes(StandardCharsets.US_ASCII));
+    }
   }
 
   private static PruneReport prune(
@@ -108,6 +148,11 @@ public final class BackupPruning {
     directory.delete(removed.reversed().stream().map(info -> new Manifest(info.number())));
     medium.sync();
     long freed = directory.delete(content.data().stream().filter(name -> !needed.contains(name)));
+    directory.delete(
+        removed.stream()
+            .map(BackupInfo::number)
+            .filter(content.retired()::contains)
+            .map(Retired::new));
     medium.delete(content.temporary());
     return new PruneReport(removed.reversed(), kept, freed, progress.elapsed());
   }

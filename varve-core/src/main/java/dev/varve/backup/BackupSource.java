@@ -1,25 +1,37 @@
 package dev.varve.backup;
 
 import dev.varve.format.StoreId;
+import dev.varve.fs.DirectoryPlace;
 import dev.varve.kv.History;
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// A store as it presents itself to a backup directory.
 ///
 /// @param lastSequence a commit that `history` covers
-public record BackupSource(StoreId id, History history, long lastSequence) {
+/// @param place distinguishes the store from a plain copy, or null if it is unknown
+public record BackupSource(
+    StoreId id, History history, long lastSequence, @Nullable DirectoryPlace place) {
   /// Returns the source of a replica. Replicas number their commits independently, so they present
   /// no epochs.
-  public static BackupSource replica(StoreId id) {
-    return new BackupSource(id, new History(0, 0, 0, Instant.EPOCH, List.of()), Long.MAX_VALUE);
+  ///
+  /// @param group the name of the replicas' group, or empty if it has none
+  public static BackupSource replica(StoreId id, String group) {
+    return new BackupSource(
+        id,
+        new History(0, 0, 0, Instant.EPOCH, List.of()),
+        Long.MAX_VALUE,
+        group.isEmpty() ? null : DirectoryPlace.named(group));
   }
 
   /// Returns whether the store has every commit of a backup or an archive, and has not been
-  /// restored since.
+  /// restored or copied since.
   boolean continues(BackupManifest end) {
     History known = end.lineage().source();
+    DirectoryPlace before = end.lineage().place();
     return end.envelope().store().equals(id)
+        && (place == null || before == null || place.matches(before))
         && known.id() == history.id()
         && history.includes(known.bookmark(end.sequence()), lastSequence);
   }

@@ -16,7 +16,6 @@ import dev.varve.fs.StoreFile;
 import dev.varve.fs.UploadLostException;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
-import dev.varve.kv.History;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
@@ -60,6 +59,7 @@ public final class BackupWriter implements AutoCloseable {
   private final byte[] buffer = new byte[BackupPart.BYTES];
   private @Nullable PendingFile data;
   private long dataBytes;
+  private @Nullable ArchiveWriter archive;
   private boolean finished;
   private long sequenceBefore;
   private long numberBefore;
@@ -158,6 +158,18 @@ public final class BackupWriter implements AutoCloseable {
   /// @throws IOException if an I/O error occurs
   public @Nullable ArchiveWriter archiveBefore(ByteProgress own) throws IOException {
     return ArchiveWriter.resume(directory, numberBefore, own);
+  }
+
+  /// Starts the archive of this backup, which [#finish] publishes.
+  ///
+  /// @param sequence the last commit in the backup
+  public ArchiveWriter beginArchive(long sequence, ByteProgress own) {
+    Envelope envelope = BackupManifest.newEnvelope(store, 0, number, 0, Lineage.first(store));
+    ArchiveWriter begun =
+        ArchiveWriter.ahead(
+            directory, new BackupManifest(envelope, sequence, sequence, List.of()), own);
+    archive = begun;
+    return begun;
   }
 
   /// Adds a file of the store.
@@ -308,17 +320,17 @@ public final class BackupWriter implements AutoCloseable {
   /// @param sequence the last commit in it
   /// @param historyFrom its log has every commit behind this one
   /// @param madeMillis the moment that it is of
-  /// @param history the store's history as of that commit
+  /// @param now the store, with a history that covers that commit
   /// @throws CorruptionException when the device does not have what was written
   /// @throws IOException when it refuses
-  public BackupInfo finish(long sequence, long historyFrom, long madeMillis, History history)
+  public BackupInfo finish(long sequence, long historyFrom, long madeMillis, BackupSource now)
       throws IOException {
     BackupManifest own = place.own();
     Lineage lineage =
         (own != null
                 ? own.lineage()
                 : source.fork(number, place.others(), Instant.ofEpochMilli(madeMillis)))
-            .withSource(history);
+            .withSource(now);
     Envelope envelope = BackupManifest.newEnvelope(store, 0, number, madeMillis, lineage);
     BackupManifest manifest = new BackupManifest(envelope, sequence, historyFrom, files, lineage);
     if (!directory.medium().checksWrites()) {
@@ -327,6 +339,9 @@ public final class BackupWriter implements AutoCloseable {
     directory.medium().sync();
     directory.publish(manifest);
     finished = true;
+    if (archive != null) {
+      archive.follow(manifest);
+    }
     return manifest.info();
   }
 
@@ -349,6 +364,13 @@ public final class BackupWriter implements AutoCloseable {
     try (lock) {
       closeData();
       if (!finished) {
+        if (archive != null) {
+          for (Data name : archive.dataAhead()) {
+            if (directory.medium().exists(name.toString())) {
+              written.add(name);
+            }
+          }
+        }
         new BackupPruning(directory).undo(number, written);
       }
     }

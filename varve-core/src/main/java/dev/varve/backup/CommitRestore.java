@@ -46,17 +46,36 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
     return null;
   }
 
-  /// Returns a restore that ends at a time, or before a bulk load whose files are gone.
+  /// Returns the state of a backup alone.
+  static CommitRestore of(BackupManifest backup) {
+    return new CommitRestore(backup, backup, backup.sequence());
+  }
+
+  /// Returns whether the restore needs more than the files of one backup.
+  boolean replays() {
+    return sequence > before.sequence();
+  }
+
+  /// The last commit that can be restored, and whether it is the one that was asked for.
+  record Reach(long sequence, boolean exact) {}
+
+  /// Finds the end of a restore to a time, or with null to [#sequence]. It ends before a bulk load
+  /// whose files are gone.
   ///
-  /// @param directory where [#files] are now
+  /// @param directory where the log segments are now
   /// @throws IOException if an I/O error occurs
-  CommitRestore until(Instant time, FileSystem fs, Path directory, StoreId store)
+  Reach reach(@Nullable Instant time, FileSystem fs, Path directory, StoreId store)
       throws IOException {
     long[] last = {sequence};
     RecordVisitor loads =
         loads((file, commit) -> last[0] = file == null ? Math.min(last[0], commit - 1) : last[0]);
-    long inTime = LogTimes.lastCommit(fs, directory, store, before.sequence(), time, loads);
-    return new CommitRestore(before, after, Math.min(inTime, last[0]));
+    LogTimes.Found found =
+        LogTimes.lastCommit(
+            fs, directory, store, before.sequence(), time == null ? Instant.MAX : time, loads);
+    return time == null
+        ? new Reach(last[0], last[0] == sequence)
+        : new Reach(
+            Math.min(found.sequence(), last[0]), found.dated() && found.sequence() <= last[0]);
   }
 
   /// The files to begin with: a segment that went on is that of the backup after.
@@ -139,7 +158,9 @@ record CommitRestore(BackupManifest before, BackupManifest after, long sequence)
               + " commit "
               + (commit - 1)
               + " or before, or to backup "
-              + after.number());
+              + after.number()
+              + ", or use "
+              + RestoreChoice.EARLIER);
     }
     return file;
   }

@@ -4,6 +4,7 @@ import dev.varve.kv.BackupHistory;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -20,16 +21,16 @@ final class Histories {
   /// The readable backups of one history, newest first.
   ///
   /// @param end the newest one, or its archive
-  record Branch(List<BackupManifest> backups, BackupManifest end) {
+  /// @param retired whether a user has declared that another history replaces it
+  record Branch(List<BackupManifest> backups, BackupManifest end, boolean retired) {
     long number() {
       return end.lineage().number();
     }
 
-    /// Returns whether this history began after another had ended, as it does after a recovery. A
-    /// drill runs concurrently with its original.
-    boolean supersedes(Branch other) {
-      return other.end.number() < number()
-          && !other.end.info().made().isAfter(end.lineage().began());
+    /// Returns whether its store can have existed at a time.
+    boolean hadBegunAt(Instant time) {
+      return !end.lineage().began().isAfter(time)
+          || backups.stream().anyMatch(backup -> !backup.info().made().isAfter(time));
     }
   }
 
@@ -48,7 +49,9 @@ final class Histories {
         BackupManifest backup = directory.read(number);
         Branch branch = branches.get(backup.lineage().number());
         if (branch == null) {
-          branch = new Branch(new ArrayList<>(), end(directory, number));
+          branch =
+              new Branch(
+                  new ArrayList<>(), end(directory, number), content.retired().contains(number));
           branches.put(backup.lineage().number(), branch);
         }
         branch.backups.add(backup);
@@ -109,11 +112,10 @@ final class Histories {
     return branch;
   }
 
-  /// Returns those that none of the others supersedes.
+  /// Returns those that are not retired, unless all are.
   static List<Branch> current(List<Branch> among) {
-    return among.stream()
-        .filter(each -> among.stream().noneMatch(other -> other.supersedes(each)))
-        .toList();
+    List<Branch> active = among.stream().filter(each -> !each.retired).toList();
+    return active.isEmpty() ? among : active;
   }
 
   /// Throws if a backup with a greater number is corrupt, since it could belong to any history.
@@ -134,7 +136,9 @@ final class Histories {
                   .map(each -> describe(each).summary())
                   .collect(Collectors.joining("; "))
               + ". Nothing was restored; choose one with --history N, or with the history argument"
-              + " of Backups.restore");
+              + " of Backups.restore. To settle it for good, remove a drill's history with varve"
+              + " prune --drop-history N, or after a recovery retire the old one with varve backups"
+              + " --retire N");
     }
     return candidates.getFirst();
   }
@@ -147,19 +151,22 @@ final class Histories {
         lineage.forkedAfter(),
         branch.backups.reversed().stream().map(BackupManifest::number).toList(),
         branch.end.info(),
-        all().stream().anyMatch(other -> other.supersedes(branch)));
+        branch.retired);
   }
 
-  /// Returns whether a backup is among the last few of its history and of those that supersede it.
+  /// Returns the history whose pruning decides on the backups of this one: itself, or for a retired
+  /// one the oldest current history, which no later drill can be.
+  Branch owner(Branch branch) {
+    Branch oldest = current(all()).getFirst();
+    return branch.retired && !oldest.retired ? oldest : branch;
+  }
+
+  /// Returns whether a backup is among the last few of its history. Those of a retired history
+  /// count as older than all of its owner's.
   boolean isAmongLast(BackupManifest backup, int count) {
     Branch branch = named(backup.lineage().number());
-    long own = branch.backups.stream().filter(each -> each.number() > backup.number()).count();
-    long later =
-        all().stream()
-            .filter(other -> other.supersedes(branch))
-            .mapToLong(other -> other.backups.size())
-            .sum();
-    // The first backup of a drill must not remove the last one of its original.
-    return own + later < count || (own == 0 && later == 1);
+    Branch owner = owner(branch);
+    long later = branch.backups.stream().filter(each -> each.number() > backup.number()).count();
+    return later + (owner.number() == branch.number() ? 0 : owner.backups.size()) < count;
   }
 }

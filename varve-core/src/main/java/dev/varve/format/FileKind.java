@@ -13,7 +13,7 @@ public enum FileKind {
   HEAP(7, 1, "heap"),
   HEAP_MAP(8, 1, "map of a heap"),
   EXPORT(9, 1, "export"),
-  BACKUP(10, 2, "manifest of a backup"),
+  BACKUP(10, 3, "manifest of a backup"),
   BACKUP_DATA(11, 1, "data of backups"),
   DATA_KEY(12, 1, "data key");
 

@@ -9,6 +9,7 @@ import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.History;
 import dev.varve.kv.History.Epoch;
+import dev.varve.kv.History.OpenFork;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Derives, encodes and stores a [History]; `docs/format/history.md` has the format.
@@ -23,8 +25,8 @@ public final class HistoryFile {
   /// The name of the file.
   public static final String NAME = "HISTORY";
 
-  private static final String VERSION = "version=1";
-  private static final int BYTES_MAX = 1 << 14;
+  private static final String FORK = "fork";
+  private static final int BYTES_MAX = 1 << 20;
 
   private HistoryFile() {}
 
@@ -36,8 +38,15 @@ public final class HistoryFile {
 
   /// Returns the history of a copy that starts with an epoch.
   public static History fork(History parent, Epoch start) {
+    OpenFork earlier = parent.openFork();
+    long shared = earlier == null ? start.after() : Math.min(earlier.after(), start.after());
     return new History(
-        start.id(), parent.id(), start.after(), start.began(), with(parent, start).epochs());
+        start.id(),
+        parent.id(),
+        start.after(),
+        start.began(),
+        with(parent, start).epochs(),
+        new OpenFork(shared, List.of()));
   }
 
   /// Adds an epoch, and drops those that it leaves without commits.
@@ -54,12 +63,14 @@ public final class HistoryFile {
         history.parent(),
         history.forkedAfter(),
         history.began(),
-        epochs.subList(Math.max(0, epochs.size() - History.EPOCHS_MAX), epochs.size()));
+        epochs.subList(Math.max(0, epochs.size() - History.EPOCHS_MAX), epochs.size()),
+        history.openFork());
   }
 
   /// Returns the file's content.
   public static byte[] encode(History history) {
-    StringBuilder text = new StringBuilder(VERSION).append('\n');
+    OpenFork fork = history.openFork();
+    StringBuilder text = new StringBuilder(fork == null ? "version=1\n" : "version=2\n");
     line(
         text,
         "history",
@@ -69,6 +80,14 @@ public final class HistoryFile {
         history.began().toEpochMilli());
     for (Epoch epoch : history.epochs()) {
       line(text, "epoch", epoch.id(), epoch.after(), epoch.began().toEpochMilli());
+    }
+    if (fork != null) {
+      line(
+          text,
+          FORK,
+          LongStream.concat(
+                  LongStream.of(fork.after()), fork.consumers().stream().mapToLong(Long::longValue))
+              .toArray());
     }
     line(text, "checksum", Integer.toUnsignedLong(Checksum.of(text.toString().getBytes(US_ASCII))));
     return text.toString().getBytes(US_ASCII);
@@ -88,12 +107,17 @@ public final class HistoryFile {
     try {
       long[] head = numbers(lines[1]);
       List<Epoch> epochs = new ArrayList<>();
+      OpenFork fork = null;
       for (int i = 2; i < lines.length - 2; i++) {
-        long[] epoch = numbers(lines[i]);
-        epochs.add(new Epoch(epoch[0], epoch[1], Instant.ofEpochMilli(epoch[2])));
+        long[] line = numbers(lines[i]);
+        if (lines[i].startsWith(FORK)) {
+          fork = new OpenFork(line[0], Arrays.stream(line).skip(1).boxed().toList());
+        } else {
+          epochs.add(new Epoch(line[0], line[1], Instant.ofEpochMilli(line[2])));
+        }
       }
       History history =
-          new History(head[0], head[1], head[2], Instant.ofEpochMilli(head[3]), epochs);
+          new History(head[0], head[1], head[2], Instant.ofEpochMilli(head[3]), epochs, fork);
       return Arrays.equals(bytes, encode(history)) ? history : null;
     } catch (NumberFormatException | IndexOutOfBoundsException _) {
       return null;

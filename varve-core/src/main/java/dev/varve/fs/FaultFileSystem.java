@@ -177,6 +177,11 @@ public final class FaultFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryPlace placeOf(Path directory) throws IOException {
+    return below.placeOf(directory);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     plain(Kind.USABLE_SPACE, directory);
     return below.usableSpace(directory);

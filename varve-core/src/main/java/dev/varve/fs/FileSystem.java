@@ -148,4 +148,11 @@ public interface FileSystem {
   default Place place(Path directory) throws IOException {
     return Place.NONE;
   }
+
+  /// Returns where a directory is.
+  ///
+  /// @throws IOException if an I/O error occurs
+  default DirectoryPlace placeOf(Path directory) throws IOException {
+    return DirectoryPlace.named(directory.toAbsolutePath().normalize().toString());
+  }
 }

@@ -87,6 +87,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryPlace placeOf(Path directory) throws IOException {
+    return below.placeOf(directory);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     return below.usableSpace(directory);
   }

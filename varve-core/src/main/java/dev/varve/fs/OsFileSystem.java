@@ -188,6 +188,11 @@ public final class OsFileSystem implements FileSystem {
   }
 
   @Override
+  public DirectoryPlace placeOf(Path directory) throws IOException {
+    return DirectoryPlace.of(directory);
+  }
+
+  @Override
   public long usableSpace(Path directory) throws IOException {
     // Finding the FileStore reads the mount table. File is cheap, but returns 0 on an error too.
     long bytes = directory.toFile().getUsableSpace();

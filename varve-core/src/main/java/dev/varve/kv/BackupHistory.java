@@ -10,14 +10,14 @@ import java.util.List;
 /// @param forkedAfter the last commit known to be shared with the parent
 /// @param backups the numbers of its backups, oldest first
 /// @param end its newest backup, or that backup's archive
-/// @param superseded whether it ended before another one began
+/// @param retired whether it was [retired][Backups#retireHistory]
 public record BackupHistory(
     long number,
     long parent,
     long forkedAfter,
     List<Long> backups,
     BackupInfo end,
-    boolean superseded) {
+    boolean retired) {
   public BackupHistory {
     backups = List.copyOf(backups);
   }

@@ -1,5 +1,7 @@
 package dev.varve.kv;
 
+import org.jspecify.annotations.Nullable;
+
 /// Options for a backup.
 ///
 /// @param full whether to copy everything, so that corruption of earlier backups cannot affect this
@@ -7,14 +9,14 @@ package dev.varve.kv;
 /// @param everyCommit whether to allow a restore to any commit between this backup and an adjacent
 ///   one with the same option. The store then retains its log, up to `history-held`, until a backup
 ///   without this option is taken
-/// @param replica whether the store is one of several replicas, whose backups all belong to one
-///   [BackupHistory]
-public record BackupOptions(boolean full, boolean everyCommit, boolean replica) {
+/// @param replicaOf the name of a group of replicas, whose backups all belong to one
+///   [BackupHistory]; empty for a group without a name, and null for a store that is not a replica
+public record BackupOptions(boolean full, boolean everyCommit, @Nullable String replicaOf) {
   private static final BackupOptions DEFAULTS = new BackupOptions(false, false);
 
   /// Creates options for a store that is not a replica.
   public BackupOptions(boolean full, boolean everyCommit) {
-    this(full, everyCommit, false);
+    this(full, everyCommit, null);
   }
 
   /// Returns options for an incremental backup without log history.
@@ -24,16 +26,16 @@ public record BackupOptions(boolean full, boolean everyCommit, boolean replica) 
 
   /// Returns a copy with the given [#full].
   public BackupOptions withFull(boolean value) {
-    return new BackupOptions(value, everyCommit, replica);
+    return new BackupOptions(value, everyCommit, replicaOf);
   }
 
   /// Returns a copy with the given [#everyCommit].
   public BackupOptions withEveryCommit(boolean value) {
-    return new BackupOptions(full, value, replica);
+    return new BackupOptions(full, value, replicaOf);
   }
 
-  /// Returns a copy with the given [#replica].
-  public BackupOptions withReplica(boolean value) {
+  /// Returns a copy with the given [#replicaOf].
+  public BackupOptions withReplicaOf(@Nullable String value) {
     return new BackupOptions(full, everyCommit, value);
   }
 }

@@ -28,7 +28,7 @@ public interface Backups {
   /// return the store is durable and [dev.varve.Varve#open] opens it; a partial restore cannot be
   /// opened.
   ///
-  /// @throws FormatException if there is no such backup
+  /// @throws FormatException if the backups do not hold exactly that state; nothing is left in `to`
   /// @throws CorruptionException if the backup is corrupt, incomplete or has another store's files;
   ///   what was written is removed
   /// @throws UsageException if the directory is not empty, or the point could mean several
@@ -56,16 +56,30 @@ public interface Backups {
     throw new UsageException("these backups have no histories");
   }
 
+  /// Declares that another history has replaced this one, as after a recovery. A restore then
+  /// prefers the others, and its backups are pruned as new ones arrive. A further backup of the
+  /// retired history makes it current again.
+  ///
+  /// @throws UsageException if there is no such history, or no other current one
+  default void retireHistory(long history) {
+    throw new UsageException("these backups have no histories");
+  }
+
   /// Reads every byte that the backups need and reports problems.
   ///
   /// @throws java.util.concurrent.CancellationException if the listener cancels it
   VerifyReport check(ProgressListener listener);
 
-  /// Removes the backups that `retention` does not keep, and the data that only they used.
-  /// Histories that were written concurrently are counted separately.
+  /// Removes the backups that `retention` does not keep, and the data that only they used. Each of
+  /// the [#histories] is counted separately.
   ///
   /// @throws CorruptionException if a manifest is corrupt; nothing is removed. Delete that manifest
   ///   to abandon its backup
   /// @throws StoreLockedException if another backup or prune is running there
   PruneReport prune(BackupRetention retention);
+
+  /// Like [#prune(BackupRetention)], but leaves the other current [#histories] alone.
+  default PruneReport prune(long history, BackupRetention retention) {
+    throw new UsageException("these backups have no histories");
+  }
 }

@@ -9,7 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// @param consumer the name to register, or null. A registered consumer resumes at its stored
 ///   position and ignores `after`
 /// @param keyspaces the keyspaces to include; empty for all
-public record FeedOptions(long after, @Nullable String consumer, Set<String> keyspaces) {
+/// @param seen the last commit that the consumer has seen, which the store must have; or null
+public record FeedOptions(
+    long after, @Nullable String consumer, Set<String> keyspaces, @Nullable Bookmark seen) {
   /// Stands for the last commit.
   public static final long NOW = -1;
 
@@ -21,7 +23,21 @@ public record FeedOptions(long after, @Nullable String consumer, Set<String> key
       throw new LimitException(
           "a consumer's name must have 1 to " + Limits.NAME_BYTES_MAX + " characters");
     }
+    if (seen != null && seen.sequence() != after) {
+      throw new UsageException(
+          "a feed cannot start both after commit " + after + " and after " + seen);
+    }
     keyspaces = Set.copyOf(keyspaces);
+  }
+
+  /// Creates options without a bookmark.
+  public FeedOptions(long after, @Nullable String consumer, Set<String> keyspaces) {
+    this(after, consumer, keyspaces, null);
+  }
+
+  /// Selects all commits after the given one, which must belong to the store's history.
+  public static FeedOptions after(Bookmark seen) {
+    return new FeedOptions(seen.sequence(), null, Set.of(), seen);
   }
 
   /// Selects all commits after the given one.
@@ -36,11 +52,11 @@ public record FeedOptions(long after, @Nullable String consumer, Set<String> key
 
   /// Returns a copy for a registered consumer.
   public FeedOptions withConsumer(String name) {
-    return new FeedOptions(after, name, keyspaces);
+    return new FeedOptions(after, name, keyspaces, seen);
   }
 
   /// Returns a copy limited to these keyspaces.
   public FeedOptions withKeyspaces(String... names) {
-    return new FeedOptions(after, consumer, Set.of(names));
+    return new FeedOptions(after, consumer, Set.of(names), seen);
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.kv;
 
 import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The origin of a store's commits. A restore or a checkpoint starts a new history. A plain copy of
 /// a directory keeps the id of its original, but their later epochs differ.
@@ -10,7 +11,14 @@ import java.util.List;
 /// @param forkedAfter the last commit shared with the parent
 /// @param began the time of the fork, or [Instant#EPOCH] for an original store
 /// @param epochs the latest [#EPOCHS_MAX] epochs, oldest first, including those of the parent
-public record History(long id, long parent, long forkedAfter, Instant began, List<Epoch> epochs) {
+/// @param openFork null for an original store, and after [Store#confirmFork]
+public record History(
+    long id,
+    long parent,
+    long forkedAfter,
+    Instant began,
+    List<Epoch> epochs,
+    @Nullable OpenFork openFork) {
   /// The number of epochs that a store remembers.
   public static final int EPOCHS_MAX = 200;
 
@@ -20,8 +28,28 @@ public record History(long id, long parent, long forkedAfter, Instant began, Lis
   /// @param after the last commit before them
   public record Epoch(long id, long after, Instant began) {}
 
+  /// A fork that consumers of the change feed may not have noticed.
+  ///
+  /// @param after the last commit that all histories share since the last confirmed fork
+  /// @param consumers hashes of the names of the consumers that are known to follow this history
+  public record OpenFork(long after, List<Long> consumers) {
+    public OpenFork {
+      consumers = List.copyOf(consumers);
+    }
+  }
+
   public History {
     epochs = List.copyOf(epochs);
+  }
+
+  /// Creates a history without an open fork.
+  public History(long id, long parent, long forkedAfter, Instant began, List<Epoch> epochs) {
+    this(id, parent, forkedAfter, began, epochs, null);
+  }
+
+  /// Returns a copy with the given [#openFork].
+  public History withOpenFork(@Nullable OpenFork value) {
+    return new History(id, parent, forkedAfter, began, epochs, value);
   }
 
   /// Returns the bookmark of a commit that the store had when it returned this history.

@@ -296,7 +296,8 @@ public interface Store extends AutoCloseable {
   ///
   /// @param after the number of the last commit that the caller knows; 0 for none
   /// @throws HistoryGoneException if the log no longer holds them; `history-bytes` and
-  ///   `history-age` retain more
+  ///   `history-age` retain more. Also if the store was restored before that commit; see
+  ///   [#confirmFork]
   /// @throws UsageException if the store has fewer commits
   default ChangeFeed changes(long after) {
     return changes(FeedOptions.after(after));
@@ -305,12 +306,11 @@ public interface Store extends AutoCloseable {
   /// Like [#changes(long)], with options.
   ChangeFeed changes(FeedOptions options);
 
-  /// Like [#changes(long)], but detects that the store was restored or replaced by a copy.
+  /// Like [#changes(long)], for a position that names its history. It also detects a plain copy.
   ///
   /// @throws HistoryGoneException as [#requireCommit], or if the log no longer holds the commits
   default ChangeFeed changes(Bookmark after) {
-    requireCommit(after);
-    return changes(after.sequence());
+    return changes(FeedOptions.after(after));
   }
 
   /// Returns what tells the store's directory from a plain copy of it.
@@ -336,6 +336,16 @@ public interface Store extends AutoCloseable {
               + " commit in a crash. Rebuild from a snapshot and the commits after it",
           last);
     }
+  }
+
+  /// Durably declares that no consumer of the change feed has seen commits that this store lost
+  /// when it was restored or made as a checkpoint.
+  ///
+  /// Until then the store cannot know whose commits a consumer has seen. It rejects the consumers
+  /// that it has inherited, and a sequence number after the fork, with [HistoryGoneException]. A
+  /// [Bookmark] and the number of a [Snapshot] of this open store are always accepted.
+  default void confirmFork() {
+    throw new UsageException("this store does not record its history");
   }
 
   /// Returns the registered change-feed consumers, sorted by name.
@@ -526,6 +536,13 @@ public interface Store extends AutoCloseable {
     return backup(directory, BackupOptions.defaults(), ProgressListener.NONE);
   }
 
+  /// Returns the backup that the next one with these options would continue. That is never one of a
+  /// copy of this store, or of its original. Errors are those of [#backup(Path, BackupOptions,
+  /// ProgressListener)].
+  default Optional<BackupInfo> lastBackup(Path directory, BackupOptions options) {
+    throw new UsageException("this store cannot read a backup directory");
+  }
+
   /// Copies the commits that a backup directory lacks from the log, so that a restore can reach any
   /// [time][RestorePoint.Time] up to now. It is cheap enough to be called every second. Between
   /// calls the store retains its log, as for [BackupOptions#everyCommit].
@@ -533,8 +550,8 @@ public interface Store extends AutoCloseable {
   /// It takes a backup instead if the log does not lead on from the newest one: at the first call,
   /// after a bulk load or a restore, and when the log exceeded `history-held`. It also does so when
   /// the archived log is larger than both its backup and 1 GiB, or larger than the memory budget
-  /// after a keyspace has switched to `LSM`. Errors are those of [#backup(Path, BackupOptions,
-  /// ProgressListener)].
+  /// after a keyspace has switched to `LSM`. Commits made during that backup are archived with it.
+  /// Errors are those of [#backup(Path, BackupOptions, ProgressListener)].
   default BackupReport archiveLog(Path directory, ProgressListener listener) {
     throw new UsageException(
         "this store cannot archive its log; on a server, set archive-interval");

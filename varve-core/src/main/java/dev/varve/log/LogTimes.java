@@ -24,21 +24,27 @@ public final class LogTimes {
   private final Instant time;
   private final RecordVisitor visitor;
   private long last = Long.MAX_VALUE;
+  private long highest;
   private boolean anyEarlier;
 
   private LogTimes(long after, Instant time, RecordVisitor visitor) {
     this.after = after;
+    this.highest = after;
     this.time = time;
     this.visitor = visitor;
   }
 
-  /// Returns the last commit up to `time`: [Long#MAX_VALUE] if none is later, and `after` if the
-  /// commits since then have no timestamps.
+  /// The last commit up to a time.
+  ///
+  /// @param dated false if the next commits have no timestamps, so that they may be earlier too
+  public record Found(long sequence, boolean dated) {}
+
+  /// Returns the last commit in the log that is known to precede `time`.
   ///
   /// @param after a commit that is known to precede the time
   /// @param visitor receives every commit after that one, in no particular order
   /// @throws IOException if an I/O error occurs
-  public static long lastCommit(
+  public static Found lastCommit(
       FileSystem fs, Path directory, StoreId store, long after, Instant time, RecordVisitor visitor)
       throws IOException {
     LogTimes search = new LogTimes(after, time, visitor);
@@ -51,7 +57,8 @@ public final class LogTimes {
         }
       }
     }
-    return search.anyEarlier ? search.last : after;
+    long last = Math.min(search.last, search.highest);
+    return search.anyEarlier ? new Found(last, true) : new Found(after, last == after);
   }
 
   private void read(SegmentScanner scanner) throws IOException {
@@ -65,6 +72,7 @@ public final class LogTimes {
           anyEarlier = true;
         }
       } else if (scanner.kind().isNumbered() && sequence > after) {
+        highest = Math.max(highest, sequence);
         visitor.visit(
             scanner.kind(),
             sequence,

@@ -3,6 +3,7 @@ package dev.varve.store;
 import dev.varve.expiry.ExpirySweeper;
 import dev.varve.expiry.ExpiryTables;
 import dev.varve.kv.Advice;
+import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.ChangeFeed;
@@ -85,6 +86,7 @@ import org.jspecify.annotations.Nullable;
 public final class OpenStore implements ImportJournal.Host {
   final Clones clones = new Clones();
   private final StoreCore core;
+  private final ForkCheck forkCheck;
   private final RecoveryReport recovery;
   private final NamedSnapshots namedSnapshots;
   private final AsyncSyncs syncs;
@@ -102,6 +104,7 @@ public final class OpenStore implements ImportJournal.Host {
 
   OpenStore(StoreCore core, RecoveryReport recovery) {
     this.core = core;
+    this.forkCheck = new ForkCheck(core);
     this.recovery = recovery;
     this.namedSnapshots = new NamedSnapshots(core);
     namedSnapshots.load();
@@ -509,6 +512,10 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public ChangeFeed changes(FeedOptions options) {
     core.pipeline().requireOpen();
+    if (options.seen() != null) {
+      requireCommit(options.seen());
+    }
+    forkCheck.require(options);
     return options.after() == FeedOptions.NOW
         ? StoreFeed.fromNow(core, last -> changes(options, last))
         : changes(options, options.after());
@@ -529,6 +536,7 @@ public final class OpenStore implements ImportJournal.Host {
       return StoreFeed.open(this, filter, null, after);
     }
     core.pipeline().requireWritable();
+    forkCheck.admit(consumer, after);
     boolean known = core.consumers().knows(consumer);
     long position = core.consumers().take(consumer, after);
     ChangeFeed feed = StoreFeed.open(this, filter, consumer, position);
@@ -536,6 +544,16 @@ public final class OpenStore implements ImportJournal.Host {
       core.catalogFile().noteConsumers();
     }
     return feed;
+  }
+
+  @Override
+  public void confirmFork() {
+    core.pipeline().requireWritable();
+    forkCheck.confirm();
+  }
+
+  ForkCheck forkCheck() {
+    return forkCheck;
   }
 
   @Override
@@ -635,6 +653,12 @@ public final class OpenStore implements ImportJournal.Host {
     core.pipeline().requireOpen();
     return new StoreBackup(core, directory, options, new ThrottledListener(listener, core.clock()))
         .run();
+  }
+
+  @Override
+  public Optional<BackupInfo> lastBackup(Path directory, BackupOptions options) {
+    core.pipeline().requireOpen();
+    return new StoreBackup(core, directory, options, ProgressListener.NONE).last();
   }
 
   @Override

@@ -33,7 +33,7 @@ final class SnapshotView extends EngineView {
 
   @Override
   long sequence() {
-    return snapshot.sequenceNumber();
+    return snapshot.sequence();
   }
 
   @Override

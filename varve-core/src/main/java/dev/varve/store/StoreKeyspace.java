@@ -333,7 +333,8 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     Limits.checkKey(key);
     requireReadable();
     KeyspaceState now = keyspace();
-    long seen = snapshot.sequenceNumber();
+    long seen =
+        snapshot instanceof StoreSnapshot open ? open.sequence() : snapshot.sequenceNumber();
     KeyspaceState then = now.at(seen);
     if (!(snapshot instanceof StoreSnapshot own)
         || own.store() != store
@@ -370,7 +371,7 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     if (!(snapshot instanceof StoreSnapshot own) || own.store() != store) {
       throw new UsageException("the snapshot belongs to another store");
     }
-    if (own.sequenceNumber() < keyspace().createdAt()) {
+    if (own.sequence() < keyspace().createdAt()) {
       throw new UsageException(
           "the keyspace '" + name() + "' was created after the snapshot; take a new one");
     }

@@ -47,7 +47,7 @@ final class StoreSnapshot implements Snapshot {
     if (held.isTooOld()) {
       throw new SnapshotTooOldException(
           "the snapshot of commit "
-              + sequenceNumber()
+              + sequence()
               + " expired because it exceeded 'snapshot-age' or 'snapshot-bytes'; take a new one,"
               + " or raise the limits: StoreOptions.withSnapshotAge, withSnapshotBytes");
     }
@@ -68,6 +68,12 @@ final class StoreSnapshot implements Snapshot {
 
   @Override
   public long sequenceNumber() {
+    owner.forkCheck().noteSnapshot(sequence());
+    return sequence();
+  }
+
+  /// Like [#sequenceNumber], for the store's internal use.
+  long sequence() {
     return held.pin().sequence();
   }
 

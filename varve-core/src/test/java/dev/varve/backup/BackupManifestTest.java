@@ -26,7 +26,7 @@ final class BackupManifestTest {
   }
 
   private static BackupManifest of(BackupFile... files) {
-    Envelope envelope = Envelope.of(FileKind.BACKUP, STORE, 0, 7, 1000);
+    Envelope envelope = new Envelope(FileKind.BACKUP, 2, STORE, 0, 7, 1000);
     return new BackupManifest(envelope, 12, 10, List.of(files));
   }
 

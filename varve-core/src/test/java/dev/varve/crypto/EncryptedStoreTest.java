@@ -179,13 +179,12 @@ final class EncryptedStoreTest {
       Keyspace keyspace = store.keyspace("k");
       store.backup(root.resolve("backups"), BackupOptions.defaults(), NONE);
       CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; i < 20; i++) {
-                  keyspace.put(bytes("k" + i), bytes(MARKER));
-                  store.flush();
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 20; i++) {
+              keyspace.put(bytes("k" + i), bytes(MARKER));
+              store.flush();
+            }
+          });
       for (int i = 0; i < 20; i++) {
         String id = keys.addKey().id();
         assertEquals(id, store.rotateKey());
@@ -218,9 +217,9 @@ final class EncryptedStoreTest {
         assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(MARKER));
       }
     }
-    RestorePoint point = new RestorePoint.Time(Instant.MAX);
+    RestorePoint point = new RestorePoint.Newest();
     assertRejected("no key was given", () -> backups(null).restore(point, root.resolve("r"), NONE));
-    backups(KEY).restore(point, root.resolve("r"), NONE);
+    backups(KEY).restore(new RestorePoint.Time(Instant.MAX).orEarlier(), root.resolve("r"), NONE);
     assertOpensWith(expected, "r", KEY);
   }
 

@@ -47,17 +47,12 @@ final class BackupPageTest {
   private static void backUp(MemoryFileSystem fs, String catalog, long sequence)
       throws IOException {
     History history = HistoryFile.first(FormatPagesTest.STORE);
+    BackupSource source = new BackupSource(FormatPagesTest.STORE, history, sequence, null);
     ByteProgress progress = new ByteProgress(ProgressListener.NONE, Clock.SYSTEM);
-    try (BackupWriter writer =
-        BackupWriter.begin(
-            fs,
-            BACKUPS,
-            new BackupSource(FormatPagesTest.STORE, history, sequence),
-            false,
-            progress)) {
+    try (BackupWriter writer = BackupWriter.begin(fs, BACKUPS, source, false, progress)) {
       writer.add(STORE, FileImage.finished(SSTABLE, 3));
       writer.add(STORE, FileImage.made("CATALOG", b(catalog)));
-      BackupInfo made = writer.finish(sequence, sequence - 1, MADE_MILLIS, history);
+      BackupInfo made = writer.finish(sequence, sequence - 1, MADE_MILLIS, source);
       assertEquals(8, made.bytes());
     }
   }

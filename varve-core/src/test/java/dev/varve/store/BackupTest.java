@@ -135,6 +135,7 @@ final class BackupTest {
       store.flush();
       other = store.backup(BACKUPS).backup();
     }
+    backups.retireHistory(1);
     Path again = TO.resolveSibling("again");
     requireRestores(new RestorePoint.Newest(), again, other.sequenceNumber());
   }

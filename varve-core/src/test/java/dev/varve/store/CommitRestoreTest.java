@@ -22,6 +22,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
+import dev.varve.kv.UsageException;
 import dev.varve.testing.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -132,7 +133,15 @@ final class CommitRestoreTest {
       BackupFixture.writeThrough(other, 600);
       assertEquals(next.sequenceNumber(), backUp(other).historyFrom());
     }
-    requireRestores(250 + BackupFixture.COMMITS_BEFORE);
+    assertThrows(UsageException.class, () -> restore(250));
+    for (long[] choice : new long[][] {{1, 250}, {4, 550}}) {
+      Path to = TO.resolve("history " + choice[0]);
+      backups.restore(choice[0], new RestorePoint.Commit(choice[1]), to, ProgressListener.NONE);
+      try (Store store = BackupFixture.open(fs, to)) {
+        requireAsOf(store, choice[1]);
+      }
+    }
+    backups.retireHistory(1);
     requireRestores(550 + BackupFixture.COMMITS_BEFORE);
     assertThrows(FormatException.class, () -> restore(450));
   }
@@ -181,6 +190,10 @@ final class CommitRestoreTest {
     }
     FormatException gone = assertThrows(FormatException.class, () -> restore(loaded + 2));
     assertTrue(String.valueOf(gone.getMessage()).contains("bulk load"), gone::getMessage);
+    RestorePoint earlier = new RestorePoint.Commit(loaded + 2).orEarlier();
+    assertEquals(
+        loaded + 1,
+        backups.restore(earlier, TO.resolve("earlier"), ProgressListener.NONE).sequenceNumber());
   }
 
   private static void load(Keyspace rows, String key) {

@@ -3,6 +3,7 @@ package dev.varve.store;
 import static dev.varve.kv.ProgressListener.NONE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,9 +19,11 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.Bookmark;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Durability;
+import dev.varve.kv.FeedOptions;
 import dev.varve.kv.History;
 import dev.varve.kv.HistoryGoneException;
 import dev.varve.kv.RestorePoint;
+import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,7 +139,7 @@ final class HistoryTest {
       for (RestorePoint point :
           List.of(
               new RestorePoint.Newest(),
-              new RestorePoint.Time(Instant.MAX),
+              new RestorePoint.Time(Instant.MAX).orEarlier(),
               new RestorePoint.Commit(common.sequence() + 3))) {
         String error = assertThrows(UsageException.class, () -> restored(null, point)).getMessage();
         assertTrue(
@@ -168,16 +172,131 @@ final class HistoryTest {
     }
   }
 
-  @Test
-  void recovered_store_supersedes_its_original() throws IOException {
-    fork(Copy.RESTORE);
-    for (int kept : new int[] {2, 1}) {
-      try (Store copy = open("copy")) {
-        put(copy, "kept " + kept);
+  @ParameterizedTest
+  @EnumSource
+  void drill_of_a_silent_original_is_neither_restored_nor_preferred(Copy kind) throws IOException {
+    Bookmark common = fork(kind);
+    Backups backups = Varve.backups(backups());
+    try (Store original = open("original")) {
+      original.backup(backups());
+    }
+    try (Store copy = open("copy")) {
+      assertEquals(Optional.empty(), copy.lastBackup(backups(), BackupOptions.defaults()));
+      for (int round = 0; round < 3; round++) {
+        put(copy, "copy");
         copy.backup(backups());
       }
-      assertEquals("kept " + kept, restored(null, new RestorePoint.Newest()));
-      assertEquals(kept, Varve.backups(backups()).prune(BackupRetention.ofLast(1)).kept());
+    }
+    for (RestorePoint point :
+        List.of(
+            new RestorePoint.Newest(),
+            new RestorePoint.Time(Instant.now()).orEarlier(),
+            new RestorePoint.Commit(common.sequence() + 1))) {
+      assertThrows(UsageException.class, () -> restored(null, point));
+    }
+    backups.prune(3, BackupRetention.ofLast(1));
+    assertEquals(
+        List.of(List.of(1L, 2L), List.of(5L)),
+        backups.histories().stream().map(BackupHistory::backups).toList());
+    assertEquals(2, backups.prune(BackupRetention.ofLast(1)).kept());
+    assertEquals("common", restored(1L, new RestorePoint.Newest()));
+  }
+
+  @Test
+  void renamed_store_continues_its_history() throws IOException {
+    fork(Copy.FILES);
+    Files.move(root.resolve("original"), root.resolve("moved"));
+    try (Store store = open("moved")) {
+      put(store, "moved");
+      assertEquals(1, store.archiveLog(backups(), NONE).backup().number());
+    }
+  }
+
+  @Test
+  void recovered_store_replaces_its_retired_original_until_that_returns() throws IOException {
+    fork(Copy.RESTORE);
+    Backups backups = Varve.backups(backups());
+    assertThrows(UsageException.class, () -> backups.retireHistory(1));
+    try (Store copy = open("copy");
+        Store original = open("original")) {
+      put(copy, "recovered");
+      copy.backup(backups());
+      backups.retireHistory(1);
+      assertThrows(UsageException.class, () -> backups.retireHistory(2));
+      assertEquals("recovered", restored(null, new RestorePoint.Newest()));
+      original.archiveLog(backups(), NONE);
+      assertThrows(UsageException.class, () -> restored(null, new RestorePoint.Newest()));
+      backups.retireHistory(1);
+      for (int retired : new int[] {2, 1, 0}) {
+        backups.prune(2, BackupRetention.ofLast(3));
+        assertEquals(
+            retired,
+            backups.histories().stream()
+                .filter(BackupHistory::retired)
+                .mapToInt(each -> each.backups().size())
+                .sum());
+        copy.backup(backups());
+      }
+    }
+    try (var files = Files.newDirectoryStream(backups(), "*.retired")) {
+      assertFalse(files.iterator().hasNext());
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"RESTORE", "CHECKPOINT"})
+  void feed_rejects_a_number_beyond_the_fork_until_that_is_confirmed(Copy kind) throws IOException {
+    long common = fork(kind).sequence();
+    try (Store copy = open("copy")) {
+      assertThrows(HistoryGoneException.class, () -> copy.changes(common + 1));
+      put(copy, "first");
+      put(copy, "second");
+      copy.changes(common).close();
+      copy.changes(FeedOptions.fromNow()).close();
+      assertThrows(HistoryGoneException.class, () -> copy.changes(common + 1));
+      assertThrows(
+          HistoryGoneException.class,
+          () -> copy.changes(FeedOptions.fromNow().withConsumer("late")));
+      long rebuilt;
+      try (Snapshot snapshot = copy.snapshot()) {
+        rebuilt = snapshot.sequenceNumber();
+      }
+      copy.changes(rebuilt).close();
+      copy.checkpoint(root.resolve("second copy"));
+      copy.confirmFork();
+    }
+    try (Store copy = open("copy");
+        Store second = open("second copy")) {
+      copy.changes(common + 1).close();
+      assertThrows(HistoryGoneException.class, () -> second.changes(common + 1));
+    }
+  }
+
+  @Test
+  void inherited_consumers_stop_until_each_is_rebuilt_or_shows_a_bookmark() {
+    FeedOptions all = FeedOptions.after(0);
+    Bookmark common;
+    try (Store store = open("original")) {
+      List.of("rebuilt", "marked", "stale")
+          .forEach(name -> store.changes(all.withConsumer(name)).close());
+      common = put(store, "common");
+      store.backup(backups());
+    }
+    Varve.restore(backups(), root.resolve("copy"), new RestorePoint.Newest(), NONE);
+    try (Store copy = open("copy")) {
+      assertThrows(HistoryGoneException.class, () -> copy.changes(all.withConsumer("rebuilt")));
+      copy.forgetConsumer("rebuilt");
+      try (Snapshot snapshot = copy.snapshot()) {
+        copy.changes(FeedOptions.after(snapshot.sequenceNumber()).withConsumer("rebuilt")).close();
+      }
+      copy.changes(FeedOptions.after(common).withConsumer("marked")).close();
+    }
+    try (Store copy = open("copy")) {
+      copy.changes(all.withConsumer("rebuilt")).close();
+      copy.changes(all.withConsumer("marked")).close();
+      assertThrows(HistoryGoneException.class, () -> copy.changes(all.withConsumer("stale")));
+      copy.confirmFork();
+      copy.changes(all.withConsumer("stale")).close();
     }
   }
 
@@ -187,10 +306,15 @@ final class HistoryTest {
     for (String name : List.of("original", "copy", "original")) {
       try (Store store = open(name)) {
         put(store, name);
-        store.backup(backups(), BackupOptions.defaults().withReplica(true), NONE);
+        store.backup(backups(), BackupOptions.defaults().withReplicaOf("cluster"), NONE);
       }
+      Varve.backups(backups()).retireHistory(1);
       assertEquals(name, restored(null, new RestorePoint.Newest()));
     }
+    try (Store drill = open("copy")) {
+      drill.backup(backups(), BackupOptions.defaults().withReplicaOf("another cluster"), NONE);
+    }
+    assertThrows(UsageException.class, () -> restored(null, new RestorePoint.Newest()));
   }
 
   @Test
@@ -211,6 +335,7 @@ final class HistoryTest {
           HistoryFile.with(
               history, new History.Epoch(-i, (1L << 62) + i, Instant.ofEpochMilli(-1)));
     }
+    history = history.withOpenFork(new History.OpenFork(3, List.of(-1L, 7L)));
     HistoryFile.write(OsFileSystem.INSTANCE, root, history);
     assertEquals(history, HistoryFile.read(OsFileSystem.INSTANCE, root));
     assertTrue(history.includes(new Bookmark(5, 1), Long.MAX_VALUE));

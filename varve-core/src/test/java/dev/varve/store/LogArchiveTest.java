@@ -15,7 +15,9 @@ import dev.varve.base.BackgroundThreads;
 import dev.varve.base.Clock;
 import dev.varve.base.RandomSource;
 import dev.varve.fs.CrashImage;
+import dev.varve.fs.Fault;
 import dev.varve.fs.FaultFileSystem;
+import dev.varve.fs.FaultRule;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
@@ -27,6 +29,7 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.BulkLoad;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.HistoryOptions;
@@ -34,6 +37,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.StoreOptions;
 import dev.varve.store.state.StoreEnvironment;
 import dev.varve.store.transfer.LogArchiving;
@@ -43,19 +47,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.logging.Logger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The log is archived between backups, and a restore stops at any time in it.
@@ -70,10 +76,11 @@ final class LogArchiveTest implements Clock {
   private MemoryFileSystem fs = new MemoryFileSystem();
   private StoreOptions options = BackupFixture.options();
   private int restores;
+  private final AtomicLong skippedNanos = new AtomicLong();
 
   @Override
   public long nanos() {
-    return System.nanoTime();
+    return System.nanoTime() + skippedNanos.get();
   }
 
   @Override
@@ -159,7 +166,7 @@ final class LogArchiveTest implements Clock {
     }
     LongStream.of(2, 21, 85, 91, 165, 171, 240).forEach(this::requireStopsAround);
     assertEquals(240, turnAt(new RestorePoint.Newest()));
-    assertEquals(240, turnAt(new RestorePoint.Time(Instant.MAX)));
+    assertEquals(240, turnAt(new RestorePoint.Time(Instant.MAX).orEarlier()));
     assertEquals(170, turnAt(new RestorePoint.Backup(2)));
     assertEquals(33, turnAt(new RestorePoint.Commit(33 + COMMITS_BEFORE)));
     assertEquals(List.of(), backups().check(NONE).notices());
@@ -169,6 +176,194 @@ final class LogArchiveTest implements Clock {
     assertEquals(List.of(), backups().check(NONE).notices());
     requireStopsAround(200);
     assertThrows(FormatException.class, () -> requireStopsAround(165));
+  }
+
+  /// Returns whether the restore is exact. If not, it must have written nothing.
+  private boolean restoresExactly(Instant time, long turn) {
+    try {
+      assertEquals(turn, turnAt(new RestorePoint.Time(time)), time::toString);
+      return true;
+    } catch (FormatException e) {
+      assertTrue(e.getMessage().contains("--or-earlier"), e::getMessage);
+      assertFalse(fs.exists(restored()));
+      assertTrue(turnAt(new RestorePoint.Time(time).orEarlier()) <= turn);
+      return false;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3, 4})
+  @Tag("slow")
+  void a_restore_to_any_time_is_exact_or_fails(long seed) {
+    Random random = new Random(seed);
+    Map<Instant, Long> states = new TreeMap<>();
+    try (Store store = open(fs, STORE)) {
+      long turn = 1;
+      write(store, turn, turn);
+      store.backup(BACKUPS);
+      for (int step = 0; step < 40; step++) {
+        states.put(Instant.ofEpochMilli(now.addAndGet(1000) - 500), turn);
+        switch (random.nextInt(8)) {
+          case 0 -> store.backup(BACKUPS);
+          case 1 -> store.backup(BACKUPS, EVERY, NONE);
+          case 2, 3, 4 -> archive(store);
+          default -> {
+            turn++;
+            write(store, turn, turn);
+          }
+        }
+      }
+      states.put(Instant.ofEpochMilli(now.get() + 1), turn);
+    }
+    Set<Boolean> outcomes = new HashSet<>();
+    states.forEach((time, turn) -> outcomes.add(restoresExactly(time, turn)));
+    assertEquals(Set.of(true, false), outcomes);
+  }
+
+  @Test
+  void a_time_without_commits_is_known_from_the_next_round_or_backup() {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      store.backup(BACKUPS);
+      for (Runnable proof :
+          List.<Runnable>of(
+              () -> store.backup(BACKUPS),
+              () -> archive(store),
+              () -> archive(store),
+              () -> archive(store))) {
+        Instant idle = Instant.ofEpochMilli(now.addAndGet(1000) - 500);
+        assertFalse(restoresExactly(idle, 2));
+        proof.run();
+        assertTrue(restoresExactly(idle, 2));
+      }
+      write(store, 3, 4);
+      assertEquals(3, archive(store));
+    }
+    requireStopsAround(4);
+    assertThrows(FormatException.class, () -> turnAt(new RestorePoint.Commit(99)));
+    assertEquals(4, turnAt(new RestorePoint.Commit(99).orEarlier()));
+    assertThrows(
+        FormatException.class, () -> turnAt(new RestorePoint.Time(Instant.MIN).orEarlier()));
+  }
+
+  @Test
+  void a_time_after_a_bulk_load_that_no_backup_followed_is_out_of_reach() {
+    Instant loaded;
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      write(store, 3, 4);
+      loaded = Instant.ofEpochMilli(now.addAndGet(1000));
+      try (BulkLoad load = store.keyspace("of " + EngineKind.LSM).bulkLoad()) {
+        load.put(b("loaded"), b("value"));
+        load.commit();
+      }
+      now.addAndGet(1000);
+      archive(store);
+    }
+    assertEquals(4, turnAt(new RestorePoint.Time(loaded.minusMillis(1))));
+    assertThrows(FormatException.class, () -> turnAt(new RestorePoint.Time(loaded)));
+    assertEquals(4, turnAt(new RestorePoint.Time(loaded).orEarlier()));
+  }
+
+  @Test
+  void archiving_goes_on_with_a_full_backup_after_a_corrupt_manifest() throws IOException {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      fs.replaceBytes(BACKUPS.resolve("backup-0000000001.manifest"), new byte[0]);
+      write(store, 3, 4);
+      assertEquals(2, archive(store));
+    }
+    assertEquals(4, turnAt(new RestorePoint.Newest()));
+  }
+
+  @Test
+  void a_backup_after_the_clock_was_set_back_does_not_hide_earlier_times() {
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, 2);
+      archive(store);
+      write(store, 3, 6);
+      archive(store);
+      now.set(1000);
+      store.backup(BACKUPS, EVERY, NONE);
+    }
+    requireStopsAround(4);
+  }
+
+  @Test
+  @Tag("slow")
+  void the_first_backup_archives_the_commits_of_its_time_beyond_the_retained_log() {
+    options = options.withHistory(HistoryOptions.defaults().withHeldMax(ByteSize.ofKibibytes(400)));
+    long[] turn = {20};
+    try (Store store = open(fs, STORE)) {
+      write(store, 1, turn[0]);
+      store.flush();
+      skippedNanos.addAndGet(1L << 31);
+      store.archiveLog(
+          BACKUPS,
+          progress -> {
+            // Flushes wait while the log is copied.
+            if (progress.task().equals("verify backup")) {
+              write(store, turn[0] + 1, turn[0] + 30);
+              turn[0] += 30;
+              store.flush();
+            }
+            skippedNanos.addAndGet(1L << 31);
+            return true;
+          });
+      assertTrue(turn[0] > 150, () -> turn[0] + " turns do not exceed the retained log");
+      assertEquals(turn[0], turnAt(new RestorePoint.Newest()));
+      write(store, turn[0] + 1, turn[0] + 1);
+      assertEquals(1, archive(store));
+    }
+    requireStopsAround(40);
+    assertEquals(List.of(), backups().check(NONE).notices());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ENOSPC, .*backups.*", "EIO, .*backups.*", "ENOSPC, .*"})
+  @Tag("slow")
+  void archiving_resumes_after_an_outage_from_any_operation_on(Fault.Errno error, String paths) {
+    // The space of a log segment is allocated before it is written.
+    FaultRule.Condition needsSpace =
+        FaultRule.kind(FileOperation.Kind.CREATE, FileOperation.Kind.PREALLOCATE)
+            .or(FaultRule.kind(FileOperation.Kind.WRITE).and(FaultRule.path(".*seg").negate()));
+    for (int start = 0; ; start += 3) {
+      fs = new MemoryFileSystem();
+      FaultFileSystem files = new FaultFileSystem(fs);
+
+      try (Store store = open(files, STORE)) {
+        write(store, 1, 1);
+        long first = files.operationCount() + start;
+        files.with(
+            FaultRule.when(FaultRule.from(first).and(needsSpace).and(FaultRule.path(paths)))
+                .then(new Fault.Refused(error)));
+        for (int step = 0; step < 7; step++) {
+          try {
+            if (step % 2 == 0) {
+              store.archiveLog(BACKUPS, NONE);
+            } else {
+              BackupFixture.writeThrough(store, step * 6L);
+              store.flush();
+            }
+          } catch (DiskFullException | StoreIoException _) {
+            // The next round must cope with what this one has left.
+          }
+        }
+        files.heal();
+        skippedNanos.addAndGet(1L << 31);
+        if (files.operationCount() <= first) {
+          assertTrue(start > 20);
+          return;
+        }
+        archive(store);
+        write(store, 31, 32);
+        archive(store);
+      }
+      requireStopsAround(32);
+      assertEquals(List.of(), backups().check(NONE).problems());
+    }
   }
 
   @Test
@@ -215,8 +410,11 @@ final class LogArchiveTest implements Clock {
       write(store, 31, 35);
       assertEquals(3, archive(store));
     }
+    backups().retireHistory(1);
     requireStopsAround(33);
-    assertEquals(8, turnAt(abandoned));
+    assertEquals(
+        8 + COMMITS_BEFORE,
+        backups().restore(1, abandoned, Path.of("/memory/old"), NONE).sequenceNumber());
     assertEquals(9 + COMMITS_BEFORE, backups().archives().getFirst().sequenceNumber());
   }
 
@@ -349,18 +547,12 @@ final class LogArchiveTest implements Clock {
       write(store, 6, 7);
       assertEquals(2, archive(store));
     }
-    List<String> warnings = new ArrayList<>();
-    Logger log = Logger.getLogger("dev.varve");
-    log.setFilter(line -> !warnings.add(line.getMessage()));
-    try {
+    if (suffix.equals(".archive")) {
+      assertThrows(CorruptionException.class, () -> turnAt(new RestorePoint.Newest()));
+      assertEquals(7, turnAt(new RestorePoint.Newest().orEarlier()));
+    } else {
       assertEquals(7, turnAt(new RestorePoint.Newest()));
-    } finally {
-      log.setFilter(null);
     }
-    assertEquals(
-        suffix.equals(".archive"),
-        warnings.toString().contains("ends at backup 2"),
-        warnings::toString);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.varve.Varve;
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.BackupHistory;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.Backups;
 import dev.varve.kv.ByteSize;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests configuration, embedding and scheduled jobs.
 @Timeout(180)
@@ -200,13 +203,65 @@ final class OperationsTest {
       server.connect().call("HSET h f wrong");
     }
     Map.of("right", new RestorePoint.Time(before), "wrong", new RestorePoint.Newest())
-        .forEach(
-            (value, point) -> {
-              backups.restore(point, directory.resolve(value), ProgressListener.NONE);
-              try (TestServer server = new TestServer(Varve.open(directory.resolve(value)))) {
-                server.connect().expect("HGET h f", value);
-              }
-            });
+        .forEach((value, point) -> {
+          backups.restore(point, directory.resolve(value), ProgressListener.NONE);
+          try (TestServer server = new TestServer(Varve.open(directory.resolve(value)))) {
+            server.connect().expect("HGET h f", value);
+          }
+        });
+  }
+
+  /// Runs a server until its schedule has settled, and returns the backups of each history.
+  private List<List<Long>> serveDaily(String name, String... more) {
+    String[] settings =
+        Stream.concat(
+                Stream.of(
+                    "backup-dir=" + directory.resolve("backups"),
+                    "backup-interval=1d",
+                    "backup-keep=1"),
+                Stream.of(more))
+            .toArray(String[]::new);
+    try (TestServer server = new TestServer(Varve.open(directory.resolve(name)), settings)) {
+      TestServer.await(() -> server.service().maintenance().backupStatus().succeededAt() > 0);
+    }
+    return Varve.backups(directory.resolve("backups/scheduled")).histories().stream()
+        .map(BackupHistory::backups)
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"archive-interval=0", "archive-interval=1h"})
+  @Tag("slow")
+  void the_first_backup_starts_at_once_and_the_next_counts_from_it(String archive)
+      throws IOException {
+    Path scheduled = directory.resolve("backups/scheduled");
+    assertEquals(List.of(List.of(1L)), serveDaily("store", archive));
+    assertEquals(List.of(List.of(1L)), serveDaily("store", archive));
+    Files.move(scheduled, directory.resolve("lost"));
+    assertEquals(List.of(List.of(1L)), serveDaily("store", archive));
+    try (Store store = Varve.open(directory.resolve("store"))) {
+      store.backup(scheduled);
+    }
+    Varve.restore(
+        scheduled, directory.resolve("drill"), new RestorePoint.Newest(), ProgressListener.NONE);
+    assertEquals(List.of(List.of(1L, 2L), List.of(3L)), serveDaily("drill", archive));
+  }
+
+  @Test
+  void the_archive_of_an_idle_server_reaches_the_present() {
+    Backups backups = Varve.backups(directory.resolve("backups/scheduled"));
+    try (TestServer server =
+        new TestServer(
+            Varve.open(directory.resolve("store")),
+            "backup-dir=" + directory.resolve("backups"),
+            "backup-interval=1d",
+            "archive-interval=10ms")) {
+      TestServer.await(() -> server.service().maintenance().backupStatus().succeededAt() > 0);
+      Instant idle = Instant.now().plusMillis(100);
+      TestServer.await(() -> backups.archives().stream().anyMatch(log -> log.made().isAfter(idle)));
+      backups.restore(
+          new RestorePoint.Time(idle), directory.resolve("idle"), ProgressListener.NONE);
+    }
   }
 
   @Test
@@ -222,18 +277,15 @@ final class OperationsTest {
       server.connect().call("HSET h f v");
       long written = server.store.lastSequence();
       Maintenance maintenance = server.service().maintenance();
-      TestServer.await(
-          () ->
-              maintenance.backupStatus().succeededAt() > 0
-                  && maintenance.verifyStatus().succeededAt() > 0);
-      TestServer.await(
-          () -> {
-            List<BackupInfo> kept =
-                CompletableFuture.supplyAsync(backups::list, maintenance).join();
-            return kept.size() == 2
-                && kept.getFirst().number() > 1
-                && kept.getLast().sequenceNumber() >= written;
-          });
+      TestServer.await(() ->
+          maintenance.backupStatus().succeededAt() > 0
+              && maintenance.verifyStatus().succeededAt() > 0);
+      TestServer.await(() -> {
+        List<BackupInfo> kept = CompletableFuture.supplyAsync(backups::list, maintenance).join();
+        return kept.size() == 2
+            && kept.getFirst().number() > 1
+            && kept.getLast().sequenceNumber() >= written;
+      });
     }
     backups.restore(
         new RestorePoint.Newest(), directory.resolve("restored"), ProgressListener.NONE);

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,6 +35,14 @@ public final class BackupsCommand implements Callable<Integer> {
   @Option(names = "--check", description = "Read all backups and verify their checksums.")
   private boolean check;
 
+  @Option(
+      names = "--retire",
+      paramLabel = "N",
+      description =
+          "After a recovery, declare that history N was replaced: restores then prefer the new one,"
+              + " and pruning removes the old backups in turn.")
+  private @Nullable Long retired;
+
   @Parameters(
       paramLabel = "BACKUPS",
       converter = LocationConverter.class,
@@ -48,6 +57,9 @@ public final class BackupsCommand implements Callable<Integer> {
   public Integer call() {
     Backups backups = Series.orStoreBackups(from);
     Console console = root.console();
+    if (retired != null) {
+      backups.retireHistory(retired);
+    }
     if (!check) {
       return print(console, backups.list(), backups.archives(), backups.histories());
     }
@@ -93,13 +105,12 @@ public final class BackupsCommand implements Callable<Integer> {
     }
     if (!console.isJson()) {
       console.table(table);
-      shown.forEach(
-          each ->
-              console.line(
-                  each.summary()
-                      + ", with the backups "
-                      + each.backups()
-                      + (each.superseded() ? "; superseded" : "")));
+      shown.forEach(each ->
+          console.line(
+              each.summary()
+                  + ", with the backups "
+                  + each.backups()
+                  + (each.retired() ? "; retired" : "")));
     }
     return ExitCode.DONE;
   }

@@ -8,6 +8,7 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.text.Amounts;
 import dev.varve.cluster.backup.Series;
 import dev.varve.kv.BackupRetention;
+import dev.varve.kv.Backups;
 import dev.varve.kv.PruneReport;
 import dev.varve.kv.UsageException;
 import java.nio.file.Path;
@@ -36,6 +37,12 @@ public final class PruneCommand implements Callable<Integer> {
       description = "Instead, remove all backups of this history, such as a restore drill's.")
   private @Nullable Long history;
 
+  @Option(
+      names = "--history",
+      paramLabel = "N",
+      description = "Prune only this history. Default: each one, counted separately.")
+  private @Nullable Long only;
+
   @Parameters(
       paramLabel = "BACKUPS",
       converter = LocationConverter.class,
@@ -49,13 +56,14 @@ public final class PruneCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (history != null) {
-      if (retention.isGiven()) {
-        throw new UsageException("--drop-history excludes --last and --newer-than");
+      if (retention.isGiven() || only != null) {
+        throw new UsageException("--drop-history excludes --history, --last and --newer-than");
       }
       return print(root.console(), Series.orStoreBackups(from).dropHistory(history));
     }
     BackupRetention kept = retention.get();
-    return print(root.console(), Series.orStoreBackups(from).prune(kept));
+    Backups backups = Series.orStoreBackups(from);
+    return print(root.console(), only == null ? backups.prune(kept) : backups.prune(only, kept));
   }
 
   public static int print(Console console, PruneReport report) {

@@ -33,11 +33,15 @@ import picocli.CommandLine.Parameters;
     header = "Restore a store from a backup.",
     description =
         "Restore a backup (by default the newest, with its archived log) into the empty or missing"
-            + " directory given by -d. All checksums are verified.")
+            + " directory given by -d. All checksums are verified. It fails if the backups do not"
+            + " hold exactly the requested state.")
 final class RestoreCommand implements Callable<Integer> {
   private final VarveCommand root;
 
   @ArgGroup private Point point = new Point();
+
+  @Option(names = "--or-earlier", description = RestoreTime.OR_EARLIER)
+  private boolean orEarlier;
 
   @Option(
       names = "--history",
@@ -94,12 +98,13 @@ final class RestoreCommand implements Callable<Integer> {
           from + " has backups of a cluster's shards; use 'varve cluster restore'");
     }
     Backups backups = Varve.backups(OsFileSystem.INSTANCE, from, root.keys().provider());
+    RestorePoint target = orEarlier ? point.chosen().orEarlier() : point.chosen();
     BackupReport report;
     try (Meter meter = console.meter()) {
       report =
           history == null
-              ? backups.restore(point.chosen(), to, meter)
-              : backups.restore(history, point.chosen(), to, meter);
+              ? backups.restore(target, to, meter)
+              : backups.restore(history, target, to, meter);
     }
     if (console.isJson()) {
       console.json(
@@ -122,7 +127,7 @@ final class RestoreCommand implements Callable<Integer> {
                   + each.summary());
         }
       }
-      if (point.time != null) {
+      if (point.time != null && orEarlier) {
         try {
           noteEnd(backups, report);
         } catch (CorruptionException other) {

@@ -10,8 +10,12 @@ import java.time.ZoneId;
 /// The value of `--to-time`.
 public final class RestoreTime {
   public static final String DESCRIPTION =
-      "Restore the latest state up to TIME: 2026-05-01T12:00 (local), 2026-05-01T12:00:00Z or"
+      "Restore the state at TIME: 2026-05-01T12:00 (local), 2026-05-01T12:00:00Z or"
           + " '2026-05-01 14:00:00.25+02'.";
+
+  /// The description of the flag that accepts less than was asked for.
+  public static final String OR_EARLIER =
+      "If the backups do not hold that state, restore the last one before it instead of failing.";
 
   private RestoreTime() {}
 

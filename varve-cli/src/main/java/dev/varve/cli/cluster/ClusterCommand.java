@@ -399,6 +399,7 @@ final class ClusterCommand {
           @Nullable Integer backup,
       @Option(names = "--to-time", paramLabel = "TIME", description = RestoreTime.DESCRIPTION)
           @Nullable String time,
+      @Option(names = "--or-earlier", description = RestoreTime.OR_EARLIER) boolean orEarlier,
       @Option(
               names = "--replicas",
               paramLabel = "N",
@@ -417,7 +418,8 @@ final class ClusterCommand {
                     name,
                     positive("--backup", backup),
                     positive("--replicas", replicas),
-                    time == null ? null : RestoreTime.parse(time)));
+                    time == null ? null : RestoreTime.parse(time),
+                    orEarlier));
     console.note("restoring backup " + restored.number() + " as of " + restored.made());
     explainJoining();
     if (nodes > 1) {

@@ -49,7 +49,7 @@ final class ChangesCommand implements Callable<Integer> {
       names = "--after-bookmark",
       paramLabel = "BOOKMARK",
       description =
-          "Like --after, but fail if the store was restored or copied before that commit.")
+          "Like --after, for a position that stays unambiguous in restored and copied stores.")
   private @Nullable String bookmark;
 
   @Option(names = "--bookmarks", description = "Print each commit's bookmark.")
@@ -101,16 +101,13 @@ final class ChangesCommand implements Callable<Integer> {
   }
 
   private ChangeFeed open(Store store) {
-    if (bookmark != null) {
-      if (after != null) {
-        throw new UsageException("give either --after or --after-bookmark");
-      }
-      Bookmark seen = Bookmark.parse(bookmark);
-      store.requireCommit(seen);
-      after = seen.sequence();
+    if (bookmark != null && after != null) {
+      throw new UsageException("give either --after or --after-bookmark");
     }
     FeedOptions options =
-        FeedOptions.after(after == null ? 0 : after)
+        (bookmark == null
+                ? FeedOptions.after(after == null ? 0 : after)
+                : FeedOptions.after(Bookmark.parse(bookmark)))
             .withKeyspaces(keyspaces.toArray(String[]::new));
     if (consumer != null) {
       options = options.withConsumer(consumer);
@@ -119,11 +116,13 @@ final class ChangesCommand implements Callable<Integer> {
       return store.changes(options);
     } catch (HistoryGoneException gone) {
       boolean known = store.feedConsumers().stream().anyMatch(each -> each.name().equals(consumer));
-      if (after != null || known) {
+      if (after != null || bookmark != null || known) {
         throw gone;
       }
       root.console().note("the log starts after commit " + gone.keptAfter());
-      FeedOptions rest = new FeedOptions(gone.keptAfter(), consumer, options.keyspaces());
+      // A new name may be that of a consumer of this store's original, so the store must check it.
+      Bookmark start = consumer == null ? store.history().bookmark(gone.keptAfter()) : null;
+      FeedOptions rest = new FeedOptions(gone.keptAfter(), consumer, options.keyspaces(), start);
       return store.changes(rest);
     }
   }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
     header = "List change-feed consumers, or forget one.",
     description =
         "The store retains the log after each consumer's position. Forget an unused consumer to"
-            + " release that disk space.")
+            + " release that disk space. A restored store rejects consumers that may have followed"
+            + " its original; confirm-fork declares that all were rebuilt or saw no lost commit.")
 final class ConsumersCommand implements Callable<Integer> {
   private final VarveCommand root;
 
@@ -32,7 +33,7 @@ final class ConsumersCommand implements Callable<Integer> {
       index = "0",
       arity = "0..1",
       paramLabel = "ACTION",
-      description = "forget. Default: list them.")
+      description = "forget or confirm-fork. Default: list them.")
   private @Nullable String action;
 
   @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The consumer.")
@@ -44,12 +45,15 @@ final class ConsumersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (action != null && (!action.equals("forget") || name == null)) {
-      throw new UsageException("usage: consumers [forget NAME]");
+    boolean confirms = "confirm-fork".equals(action) && name == null;
+    if (action != null && !confirms && (!action.equals("forget") || name == null)) {
+      throw new UsageException("usage: consumers [forget NAME | confirm-fork]");
     }
     try (StoreAccess.Lease lease =
-        name != null ? root.access().existing() : root.access().reading()) {
-      if (name != null) {
+        action != null ? root.access().existing() : root.access().reading()) {
+      if (confirms) {
+        lease.store().confirmFork();
+      } else if (name != null) {
         lease.store().forgetConsumer(name);
       }
       list(lease.store().feedConsumers());
@@ -60,10 +64,9 @@ final class ConsumersCommand implements Callable<Integer> {
   private void list(List<FeedConsumer> consumers) {
     Console console = root.console();
     if (console.isJson()) {
-      consumers.forEach(
-          each ->
-              console.json(
-                  new JsonLine().put("consumer", each.name()).put("position", each.position())));
+      consumers.forEach(each ->
+          console.json(
+              new JsonLine().put("consumer", each.name()).put("position", each.position())));
       return;
     }
     Table table = new Table("", "lr").row("consumer", "position");

@@ -57,10 +57,19 @@ final class BackupCommandsTest {
     assertTrue(ok("backups", text("backups")).lines().get(2).contains("+ log"));
     assertEquals("", ok("-d", text("a"), "restore", text("backups"), "--to-time", time).err());
     assertEquals("two", valueIn("a"));
+    says(3, "--or-earlier", restore("--to-time", "2999-01-01T00:00Z"));
+    assertFalse(Files.exists(temporary.resolve("to")));
     says(
         0,
         "the log after that is not in",
-        Ran.varve("-d", text("b"), "restore", text("backups"), "--to-time", "2999-01-01T00:00Z"));
+        Ran.varve(
+            "-d",
+            text("b"),
+            "restore",
+            text("backups"),
+            "--to-time",
+            "2999-01-01T00:00Z",
+            "--or-earlier"));
     assertEquals("mistake", valueIn("b"));
     says(2, "either", Ran.varve("-d", text("store"), "backup", "--log", "--full", text("backups")));
   }
@@ -82,7 +91,14 @@ final class BackupCommandsTest {
     assertEquals("one", valueIn("b"));
     ok("-d", text("c"), "restore", text("backups"), "--to-commit", "3");
     assertEquals("two", valueIn("c"));
-    ok("-d", text("d"), "restore", text("backups"), "--to-time", "2999-01-01T00:00");
+    ok(
+        "-d",
+        text("d"),
+        "restore",
+        text("backups"),
+        "--to-time",
+        "2999-01-01T00:00",
+        "--or-earlier");
     assertEquals("three", valueIn("d"));
     assertEquals(
         "kept 2", ok("prune", "--last", "2", text("backups")).text().strip().split("; ", -1)[1]);
@@ -153,6 +169,10 @@ final class BackupCommandsTest {
     ok("-d", text("a"), "restore", backups, "--history", "2");
     assertEquals("trial", valueIn("a"));
     says(2, "excludes", Ran.varve("prune", backups, "--drop-history", "2", "--last", "1"));
+    assertTrue(ok("backups", backups, "--retire", "1").text().contains("; retired"));
+    ok("-d", text("recovered"), "restore", backups);
+    assertEquals("trial", valueIn("recovered"));
+    ok("prune", backups, "--history", "2", "--last", "9");
     ok("prune", backups, "--drop-history", "2");
     ok("-d", text("b"), "restore", backups);
     assertEquals("two", valueIn("b"));
@@ -163,6 +183,9 @@ final class BackupCommandsTest {
         3,
         "another history",
         Ran.varve("-d", text("drill"), "changes", "--after-bookmark", bookmark));
+    says(3, "confirm-fork", Ran.varve("-d", text("drill"), "changes", "--after", "3"));
+    ok("-d", text("drill"), "consumers", "confirm-fork");
+    ok("-d", text("drill"), "changes", "--after", "3");
     says(2, "expected a bookmark", Ran.varve("-d", text("b"), "changes", "--after-bookmark", "3"));
   }
 }

@@ -27,6 +27,7 @@ final class Archive {
   private List<LayoutStatus.Range> slots;
   private long made;
   private long firstShardIndex;
+  private long quietUntil;
 
   Archive(Manifest backup) {
     this.backup = backup;
@@ -48,7 +49,11 @@ final class Archive {
           throw CorruptionException.ofBackup(
               file, offset, "a line with its checksum", "other bytes");
         }
-        if (point == null || point.base() != backup.made() || point.made() > until) {
+        if (point == null || point.base() != backup.made()) {
+          return;
+        }
+        if (point.made() > until) {
+          quietUntil = point.quietUntil() == null ? 0 : point.quietUntil();
           return;
         }
         if (point.made() > made) {
@@ -74,6 +79,11 @@ final class Archive {
     }
   }
 
+  /// Returns whether [#manifest] is known to be the state at the time that was read up to.
+  boolean isStateAt(long until) {
+    return made == until || quietUntil > until;
+  }
+
   List<Manifest.Log> files() {
     return logs.values().stream().flatMap(List::stream).toList();
   }
@@ -82,13 +92,12 @@ final class Archive {
   Manifest manifest() {
     List<Manifest.Part> parts =
         backup.shards().stream()
-            .map(
-                part ->
-                    new Manifest.Part(
-                        part.shard(),
-                        part.index(),
-                        part.runs(),
-                        logs.getOrDefault(part.shard(), List.of())))
+            .map(part ->
+                new Manifest.Part(
+                    part.shard(),
+                    part.index(),
+                    part.runs(),
+                    logs.getOrDefault(part.shard(), List.of())))
             .toList();
     return new Manifest(backup.format(), backup.cluster(), backup.number(), made, slots, parts);
   }

@@ -17,8 +17,14 @@ import tools.jackson.databind.json.JsonMapper;
 /// @param base the time of the backup's cut, which distinguishes backups with the same number
 /// @param made the time of this cut, in milliseconds since 1970; later than all earlier points
 /// @param slots the owner of every slot; empty if they are unchanged
+/// @param quietUntil the data was that of the point before until this time; null if that is unknown
 public record Point(
-    int format, long base, long made, List<LayoutStatus.Range> slots, List<End> shards) {
+    int format,
+    long base,
+    long made,
+    List<LayoutStatus.Range> slots,
+    List<End> shards,
+    @Nullable Long quietUntil) {
   /// The version of the format.
   public static final int FORMAT = 1;
 

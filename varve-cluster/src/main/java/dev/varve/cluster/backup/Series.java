@@ -8,6 +8,7 @@ import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.Backups;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.PruneReport;
 import dev.varve.kv.RestorePoint;
@@ -25,6 +26,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -98,9 +100,45 @@ public final class Series implements Backups {
     return number == 0 ? archive(find(0), Long.MAX_VALUE).manifest() : find(number);
   }
 
-  /// Returns the latest state up to a time. A corrupt manifest is an error only if that state could
-  /// be in its backup.
+  /// Returns the time of the newest backup, unless there is none or its manifest is corrupt.
+  public Optional<Instant> newestTime() {
+    try {
+      return newest() == 0 ? Optional.empty() : Optional.of(find(0).info().made());
+    } catch (CorruptionException _) {
+      return Optional.empty();
+    }
+  }
+
+  /// Returns the state at a time: that of a point, if no data changed between the two.
+  ///
+  /// @throws FormatException if the backups hold only an earlier state for certain
+  public Manifest findAt(Instant time) {
+    Archive found = archiveUpTo(time);
+    Manifest state = found.manifest();
+    if (!found.isStateAt(millis(time))) {
+      throw new FormatException(
+          Path.of(name),
+          ("the backups in %s do not hold the state at %s: the last one before it is of %s, and"
+                  + " data may have changed in between. Nothing was restored; give that time, or"
+                  + " accept that earlier state with --or-earlier")
+              .formatted(name, time, state.info().made()));
+    }
+    return state;
+  }
+
+  /// Returns the latest state up to a time.
   public Manifest findUpTo(Instant time) {
+    return archiveUpTo(time).manifest();
+  }
+
+  private static long millis(Instant time) {
+    return time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
+        ? Long.MAX_VALUE
+        : time.toEpochMilli();
+  }
+
+  /// A corrupt manifest is an error only if the state could be in its backup.
+  private Archive archiveUpTo(Instant time) {
     requireAny();
     CorruptionException next = null;
     for (String file : manifestFiles().reversed()) {
@@ -112,14 +150,11 @@ public final class Series implements Backups {
         continue;
       }
       if (!backup.info().made().isAfter(time)) {
-        long until =
-            time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE))
-                ? Long.MAX_VALUE
-                : time.toEpochMilli();
+        long until = millis(time);
         if (next != null && archive(backup, Long.MAX_VALUE).manifest().made() < until) {
           throw next;
         }
-        return archive(backup, until).manifest();
+        return archive(backup, until);
       }
       next = null;
     }
@@ -146,12 +181,11 @@ public final class Series implements Backups {
   /// Reads every copy of the points, since one may have been made while the file grew.
   private Archive archive(Manifest backup, long until) {
     Archive archive = new Archive(backup);
-    holders.forEach(
-        (file, copies) -> {
-          if (FileNames.isPoints(file) && FileNames.number(file) == backup.number()) {
-            copies.forEach(volume -> archive.read(Path.of(name, file), volume.open(file), until));
-          }
-        });
+    holders.forEach((file, copies) -> {
+      if (FileNames.isPoints(file) && FileNames.number(file) == backup.number()) {
+        copies.forEach(volume -> archive.read(Path.of(name, file), volume.open(file), until));
+      }
+    });
     return archive;
   }
 
@@ -231,15 +265,13 @@ public final class Series implements Backups {
         problems.add(String.valueOf(e.getMessage()));
       }
     }
-    users.forEach(
-        (run, backups) -> {
-          List<Volume> found = holdersOf(run.file());
-          String problem =
-              found.isEmpty() ? run.file() + " is missing" : found.getFirst().check(run);
-          if (!problem.isEmpty()) {
-            problems.add(problem + "; it is needed by the backups " + backups);
-          }
-        });
+    users.forEach((run, backups) -> {
+      List<Volume> found = holdersOf(run.file());
+      String problem = found.isEmpty() ? run.file() + " is missing" : found.getFirst().check(run);
+      if (!problem.isEmpty()) {
+        problems.add(problem + "; it is needed by the backups " + backups);
+      }
+    });
     for (Manifest.Log log : logs) {
       List<Volume> found = holdersOf(log.file());
       String problem = found.isEmpty() ? log.file() + " is missing" : found.getFirst().check(log);

@@ -67,13 +67,14 @@ public final class ShardLog {
         });
   }
 
+  /// Returns whether a change is part of the state that a restore gives back.
+  public static boolean isArchived(Change change) {
+    return !change.keyspace().equals(ShardStore.MESSAGES)
+        && ShardStore.isBackedUp(change.keyspace());
+  }
+
   private static void write(List<Change> changes, DataOutputStream out) throws IOException {
-    ByteBuffer entry =
-        EntryCodec.encode(
-            changes.stream()
-                .filter(change -> !change.keyspace().equals(ShardStore.MESSAGES))
-                .filter(change -> ShardStore.isBackedUp(change.keyspace()))
-                .toList());
+    ByteBuffer entry = EntryCodec.encode(changes.stream().filter(ShardLog::isArchived).toList());
     out.writeInt(entry.remaining());
     out.write(entry.array(), entry.arrayOffset(), entry.remaining());
   }

@@ -387,6 +387,11 @@ public final class Replica implements AutoCloseable {
         : List.of();
   }
 
+  /// Returns a time before which an entry was not acknowledged, in milliseconds since 1970, or 0.
+  public long notAcknowledgedBefore(long index) {
+    return machine.commitTimes.notBefore(index);
+  }
+
   /// Submits reads and proposals to a gate. Call it before [#start].
   public void restrict(Gate gate) {
     proposer.guard =

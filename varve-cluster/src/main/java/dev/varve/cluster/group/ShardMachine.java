@@ -52,6 +52,7 @@ final class ShardMachine extends StateMachineAdapter {
   volatile long snapshotIndex;
 
   final AtomicLong snapshotReceived = new AtomicLong();
+  final CommitTimes commitTimes = new CommitTimes();
   final ExecutorService workers =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("varve-snapshot-", 0).factory());
@@ -121,6 +122,9 @@ final class ShardMachine extends StateMachineAdapter {
   }
 
   void apply(long index, ByteBuffer entry, Proposer.@Nullable Round round) {
+    if (round != null) {
+      commitTimes.note(index, System.currentTimeMillis());
+    }
     List<Change> changes = round == null ? EntryCodec.decode(entry) : round.changes;
     // SQL on the leader reads without a lock, and must not see part of its own commit.
     boolean maySplit = round == null || round.foreign;
@@ -185,18 +189,15 @@ final class ShardMachine extends StateMachineAdapter {
     var _ =
         CompletableFuture.runAsync(this::recordIndex, Runnable::run)
             .thenApplyAsync(_ -> save(writer), workers)
-            .whenComplete(
-                (cost, error) -> {
-                  if (error == null) {
-                    snapshotCost = cost;
-                  } else {
-                    LOG.log(
-                        System.Logger.Level.WARNING,
-                        "Cannot save a snapshot: " + error.getMessage());
-                  }
-                  done.run(
-                      error == null ? Status.OK() : new Status(RaftError.ECANCELED, "not saved"));
-                });
+            .whenComplete((cost, error) -> {
+              if (error == null) {
+                snapshotCost = cost;
+              } else {
+                LOG.log(
+                    System.Logger.Level.WARNING, "Cannot save a snapshot: " + error.getMessage());
+              }
+              done.run(error == null ? Status.OK() : new Status(RaftError.ECANCELED, "not saved"));
+            });
   }
 
   /// Returns the bytes that it had to copy.

@@ -77,6 +77,12 @@ public final class Snapshots {
   public void found(Store source, Member founder, Charter charter) {
     Disk.access(shard, () -> disk.fileSystem().createDirectories(directory()));
     source.checkpoint(ShardStore.directory(shard));
+    if (source.history().openFork() == null) {
+      // The copy replaces its source, so no consumer of the change feed is ahead of it.
+      try (ShardStore data = new ShardStore(disk, shard)) {
+        data.store().confirmFork();
+      }
+    }
     found(founder, charter, List.of());
   }
 

@@ -14,6 +14,7 @@ import dev.varve.kv.Change;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.EncryptionKey;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.FormatException;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
@@ -122,7 +123,8 @@ final class ArchiveTest {
       long time = MADE + 10L * (point + 1);
       var end = new Point.End(0, archived, point % 4 == 0 ? log.file() : "", log.bytes());
       offset =
-          new Point(1, MADE, time, List.of(), List.of(end)).appendTo(directory, points, offset);
+          new Point(1, MADE, time, List.of(), List.of(end), null)
+              .appendTo(directory, points, offset);
       states.put(time, describe(shard.store()));
     }
   }
@@ -144,13 +146,14 @@ final class ArchiveTest {
     keys = encrypted ? EncryptionKey.generate() : null;
     archive(9, encrypted ? 300 : 140_000);
     Series series = Series.at(root);
-    states.forEach(
-        (time, expected) -> {
-          Manifest state = series.findUpTo(Instant.ofEpochMilli(time));
-          assertEquals(expected, load(state));
-          assertEquals(state, series.findUpTo(Instant.ofEpochMilli(time + 10).minusNanos(1)));
-          assertEquals(state, series.findAgain(1, time));
-        });
+    states.forEach((time, expected) -> {
+      Manifest state = series.findUpTo(Instant.ofEpochMilli(time));
+      assertEquals(expected, load(state));
+      assertEquals(state, series.findUpTo(Instant.ofEpochMilli(time + 10).minusNanos(1)));
+      assertEquals(state, series.findAgain(1, time));
+      assertEquals(state, series.findAt(Instant.ofEpochMilli(time)));
+      assertThrows(FormatException.class, () -> series.findAt(Instant.ofEpochMilli(time + 1)));
+    });
     assertEquals(series.findUpTo(Instant.MAX), series.findWithLog(0));
     assertEquals(MADE, series.findWithLog(1).made());
     assertEquals(shard.applied(), series.archives().getFirst().sequenceNumber());

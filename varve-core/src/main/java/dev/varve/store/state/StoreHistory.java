@@ -6,10 +6,11 @@ import dev.varve.fs.FileSystem;
 import dev.varve.kv.History;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /// The history of an open store. Its own epoch is stored before its first commit.
 ///
-/// @threads safe; calls of [#begin] must not overlap
+/// @threads safe
 public final class StoreHistory {
   private final StoreEnvironment environment;
   private final Path directory;
@@ -56,10 +57,20 @@ public final class StoreHistory {
     return HistoryFile.fork(current, environment.newEpoch(sequence));
   }
 
+  /// Durably replaces the open fork.
+  ///
+  /// @throws IOException if an I/O error occurs; nothing has changed
+  public synchronized void setOpenFork(FileSystem files, History.@Nullable OpenFork fork)
+      throws IOException {
+    History next = current.withOpenFork(fork);
+    HistoryFile.write(files, directory, next);
+    current = next;
+  }
+
   /// Stores the epoch of this run, unless it has one.
   ///
   /// @throws IOException if an I/O error occurs; the call may be repeated
-  public void begin(FileSystem files) throws IOException {
+  public synchronized void begin(FileSystem files) throws IOException {
     if (after >= 0) {
       History next = HistoryFile.with(current, environment.newEpoch(after));
       HistoryFile.write(files, directory, next);

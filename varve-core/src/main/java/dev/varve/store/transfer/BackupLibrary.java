@@ -126,12 +126,31 @@ public final class BackupLibrary implements Backups {
 
   @Override
   public PruneReport prune(BackupRetention retention) {
+    return pruneIn(null, retention);
+  }
+
+  @Override
+  public PruneReport prune(long history, BackupRetention retention) {
+    return pruneIn(history, retention);
+  }
+
+  @Override
+  public void retireHistory(long history) {
+    try {
+      BackupPruning.retire(environment.fileSystem(), directory, history);
+    } catch (IOException e) {
+      throw translated(directory, e);
+    }
+  }
+
+  private PruneReport pruneIn(@Nullable Long history, BackupRetention retention) {
     return run(
         directory,
         () ->
             BackupPruning.prune(
                 environment.fileSystem(),
                 directory,
+                history,
                 retention,
                 environment.clock().wallMillis(),
                 progress(ProgressListener.NONE)));

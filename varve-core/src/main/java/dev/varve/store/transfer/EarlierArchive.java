@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the one that holds the lock of the backup directory
 final class EarlierArchive {
-  private static final long INTERVAL_NANOS = 1_000_000_000;
+  static final long INTERVAL_NANOS = 1_000_000_000;
 
   /// Reads the archive's present state, or returns null if there is none.
   interface Source {

@@ -68,8 +68,12 @@ public final class LogArchiving {
                 if (writer.isNew()) {
                   earlier.follow(writer::previous);
                 }
+                BackupInfo found = writer.found();
+                long before = writer.isNew() ? 0 : found.bytes();
                 BackupInfo extended = extend(writer);
-                return extended != null && isTooLong(writer, extended, rolloverBytes)
+                return extended != null
+                        && extended.sequenceNumber() > found.sequenceNumber()
+                        && isTooLong(writer, before, extended.bytes(), rolloverBytes)
                     ? null
                     : extended;
               });
@@ -78,7 +82,7 @@ public final class LogArchiving {
     }
     if (archive == null) {
       return new StoreBackup(store, to, BackupOptions.defaults().withEveryCommit(true), listener)
-          .run();
+          .runWithArchive();
     }
     store.consumers().acknowledge(consumer, StoreBackup.position(archive.sequenceNumber()));
     return new BackupReport(archive, archive.sequenceNumber(), progress.elapsed());
@@ -87,14 +91,11 @@ public final class LogArchiving {
   /// Returns whether a restore would take too long to replay an archive. That depends on the
   /// backup's manifest, which grows with the store, so it is decided only when the archive has
   /// grown by a step. After a failed backup, archiving also continues until the next step.
-  private boolean isTooLong(ArchiveWriter writer, BackupInfo extended, long rolloverBytes)
+  private boolean isTooLong(ArchiveWriter writer, long before, long bytes, long rolloverBytes)
       throws IOException {
     long memory = store.budget().bytesMax();
     long step = Math.clamp(rolloverBytes / 8, 1, memory);
-    long before = writer.isNew() ? 0 : writer.found().bytes();
-    long bytes = extended.bytes();
-    if (extended.sequenceNumber() == writer.found().sequenceNumber()
-        || bytes / step == before / step) {
+    if (bytes / step == before / step) {
       return false;
     }
     return (bytes > rolloverBytes && bytes > writer.backupBytes())
@@ -113,8 +114,7 @@ public final class LogArchiving {
 
   /// Archives as many commits as possible. Returns null unless that is all of them.
   @Nullable BackupInfo extend(ArchiveWriter writer) throws IOException {
-    long archived = writer.found().sequenceNumber();
-    long position = StoreBackup.position(archived);
+    long position = StoreBackup.position(writer.found().sequenceNumber());
     FeedConsumers consumers = store.consumers();
     // The position of a backup is stored at once, that of an archive only with the next flush.
     if (writer.isNew()
@@ -122,7 +122,13 @@ public final class LogArchiving {
         : !consumers.knows(consumer)) {
       return null;
     }
-    try (LogHistory.Hold hold = store.log().history().resume(position)) {
+    return append(writer);
+  }
+
+  /// Like [#extend], for an archive that the store's log is known to continue.
+  @Nullable BackupInfo append(ArchiveWriter writer) throws IOException {
+    long archived = writer.found().sequenceNumber();
+    try (LogHistory.Hold hold = store.log().history().resume(StoreBackup.position(archived))) {
       try {
         return hold.isCut() ? null : copy(writer, archived, hold);
       } catch (CorruptionException _) {
@@ -161,12 +167,14 @@ public final class LogArchiving {
         || !(writer.isNew() || writer.isContinuedBy(store.directory(), end.segments))) {
       return null;
     }
-    if (end.sequence == archived) {
+    // Without commits, only the time moves on: a restore needs to know that there were none.
+    if (end.sequence == archived
+        && (end.segments.isEmpty() || end.millis <= writer.found().made().toEpochMilli())) {
       return writer.found();
     }
     store.log().syncNow();
     long through = lastLogged(hold, archived, end.sequence);
-    if (through == archived) {
+    if (through == archived && through < end.sequence) {
       return null;
     }
     for (FileImage segment : end.segments) {
@@ -175,7 +183,7 @@ public final class LogArchiving {
     if (hold.isCut()) {
       return null;
     }
-    BackupInfo archive = writer.finish(through, end.millis, store.history().current());
+    BackupInfo archive = writer.finish(through, end.millis, StoreBackup.source(store));
     return through == end.sequence ? archive : null;
   }
 

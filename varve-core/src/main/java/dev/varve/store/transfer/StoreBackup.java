@@ -1,5 +1,6 @@
 package dev.varve.store.transfer;
 
+import dev.varve.backup.BackupCheck;
 import dev.varve.backup.BackupSource;
 import dev.varve.backup.BackupWriter;
 import dev.varve.backup.ByteProgress;
@@ -9,6 +10,7 @@ import dev.varve.fs.ObjectStorage;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
+import dev.varve.kv.CorruptionException;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.FeedConsumer;
 import dev.varve.kv.Progress;
@@ -19,6 +21,7 @@ import dev.varve.store.state.Catalog;
 import dev.varve.store.state.FeedConsumers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Adds an open store, as of one commit, to a directory of backups.
@@ -42,6 +45,9 @@ public final class StoreBackup implements StoreImage.Target {
   private @Nullable BackupWriter writer;
   private LogHistory.@Nullable Hold hold;
   private boolean hasHistory;
+  private boolean archives;
+  private long cut;
+  private @Nullable NewArchive own;
 
   public StoreBackup(StoreCore store, Path to, BackupOptions options, ProgressListener listener) {
     this.store = store;
@@ -57,6 +63,9 @@ public final class StoreBackup implements StoreImage.Target {
     // Whoever closes the store waits for this.
     store.pipeline().requireOpen();
     earlier.keepUp();
+    if (own != null) {
+      own.keepUp();
+    }
     return listener.onProgress(done);
   }
 
@@ -67,13 +76,34 @@ public final class StoreBackup implements StoreImage.Target {
     return writer;
   }
 
-  private BackupSource source() {
-    return options.replica() ? BackupSource.replica(store.id()) : source(store);
+  private BackupSource source() throws IOException {
+    String group = options.replicaOf();
+    return group == null ? source(store) : BackupSource.replica(store.id(), group);
   }
 
-  static BackupSource source(StoreCore store) {
+  static BackupSource source(StoreCore store) throws IOException {
     long last = store.moments().visibleThrough();
-    return new BackupSource(store.id(), store.history().current(), last);
+    return new BackupSource(
+        store.id(),
+        store.history().current(),
+        last,
+        store.environment().fileSystem().placeOf(store.directory()));
+  }
+
+  /// See [dev.varve.kv.Store#lastBackup].
+  public Optional<BackupInfo> last() {
+    StoreImage.requireFiles(store);
+    try {
+      return Optional.ofNullable(BackupCheck.newest(store.fileSystem(), to, source()));
+    } catch (IOException e) {
+      throw BackupLibrary.translated(to, e);
+    }
+  }
+
+  /// Takes the backup, and archives the commits that are made meanwhile.
+  BackupReport runWithArchive() {
+    archives = true;
+    return run();
   }
 
   public BackupReport run() {
@@ -81,8 +111,7 @@ public final class StoreBackup implements StoreImage.Target {
     if (options.everyCommit()) {
       store.pipeline().requireWritable();
     }
-    try (BackupWriter begun =
-        BackupWriter.begin(store.fileSystem(), to, source(), options.full(), progress)) {
+    try (BackupWriter begun = beginWriting()) {
       writer = begun;
       Catalog catalog = StoreImage.copy(store, this);
       add(FileImage.made(StoreFileName.CATALOG, catalog.encode()));
@@ -94,8 +123,15 @@ public final class StoreBackup implements StoreImage.Target {
               sequence,
               hasHistory ? begun.sequenceBefore() : sequence,
               catalog.createdMillis(),
-              source().history());
-      if (!store.isReadOnly()) {
+              source());
+      if (own != null) {
+        try {
+          own.extend();
+        } finally {
+          sequence = own.end().sequenceNumber();
+          follow(sequence);
+        }
+      } else if (!store.isReadOnly()) {
         follow(sequence);
       }
       return new BackupReport(made, sequence, progress.elapsed());
@@ -108,10 +144,32 @@ public final class StoreBackup implements StoreImage.Target {
     }
   }
 
+  private BackupWriter beginWriting() throws IOException {
+    try {
+      return BackupWriter.begin(store.fileSystem(), to, source(), options.full(), progress);
+    } catch (CorruptionException e) {
+      if (!archives) {
+        throw e;
+      }
+      // Archiving is unattended, and a full backup needs nothing of a corrupt one.
+      return BackupWriter.begin(store.fileSystem(), to, source(), true, progress);
+    }
+  }
+
   @Override
   public void begin(long bytes) {
     if (!hasHistory && !store.isReadOnly()) {
       earlier.follow(writer()::archiveBefore);
+    }
+    if (archives && hold != null) {
+      ByteProgress whileOpen =
+          new ByteProgress(
+              _ -> {
+                store.pipeline().requireOpen();
+                return true;
+              },
+              store.clock());
+      own = new NewArchive(store, to, writer().beginArchive(cut, whileOpen), hold);
     }
     progress.begin("backup", bytes);
   }
@@ -137,7 +195,8 @@ public final class StoreBackup implements StoreImage.Target {
       return Long.MAX_VALUE;
     }
     LogHistory history = store.log().history();
-    hold = history.resume(position(store.moments().visibleThrough())).withTimestamps();
+    cut = store.moments().visibleThrough();
+    hold = history.resume(position(cut)).withTimestamps();
     long before = writer().sequenceBefore();
     hasHistory =
         before > 0

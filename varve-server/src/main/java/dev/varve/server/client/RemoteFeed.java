@@ -22,7 +22,12 @@ final class RemoteFeed {
 
   RemoteFeed(Requests requests, FeedOptions options) {
     this.requests = requests;
-    List<Object> words = new ArrayList<>(List.of("VARVE", "CHANGES", options.after()));
+    List<Object> words =
+        new ArrayList<>(
+            List.of(
+                "VARVE",
+                "CHANGES",
+                options.seen() == null ? options.after() : options.seen().toString()));
     if (options.consumer() != null) {
       Collections.addAll(words, "CONSUMER", options.consumer());
     }

@@ -99,11 +99,9 @@ public final class RemoteStore {
     SortedMap<String, Keyspace> found = new TreeMap<>();
     layerStats()
         .getOrDefault(layer, Map.of())
-        .forEach(
-            (name, stats) ->
-                found.put(
-                    name,
-                    Partial.of(Keyspace.class, new LayerKeyspace(requests, layer, name, stats))));
+        .forEach((name, stats) ->
+            found.put(
+                name, Partial.of(Keyspace.class, new LayerKeyspace(requests, layer, name, stats))));
     return found;
   }
 
@@ -184,6 +182,10 @@ public final class RemoteStore {
 
   public List<FeedConsumer> feedConsumers() {
     return List.of(requests.json(FeedConsumer[].class, "VARVE", "CONSUMERS"));
+  }
+
+  public void confirmFork() {
+    requests.call("VARVE", "CONFIRMFORK");
   }
 
   public ChangeFeed changes(FeedOptions options) {

@@ -7,8 +7,11 @@ import dev.varve.kv.Backups;
 import dev.varve.kv.PruneReport;
 import dev.varve.kv.VerifyReport;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Backups that each shard's own node writes, and the recovery of single shards. A name is that of
@@ -19,9 +22,17 @@ public interface ShardBackups {
   /// Adds a backup of all shards at one instant.
   BackupReport backup(String name, boolean full);
 
-  /// Adds a scheduled backup and prunes the others. Returns false, and does nothing, unless this
-  /// node leads shard 0.
-  boolean backUpOnSchedule(BackupRetention retention);
+  /// Returns whether this node has the cluster's current data, which a new or restarted one lacks.
+  boolean hasCurrentData();
+
+  /// Returns a name that distinguishes the cluster from its copies, or empty text if it has no id.
+  String clusterName();
+
+  /// Adds a scheduled backup if one is due, prunes the others, and returns the time of the newest.
+  /// Returns nothing, and does nothing, unless this node leads shard 0.
+  ///
+  /// @param isRecent whether a backup of that time makes another unnecessary
+  Optional<Instant> backUpOnSchedule(Predicate<Instant> isRecent, BackupRetention retention);
 
   /// Archives the logs of all shards after the last scheduled backup. Returns whether the present
   /// state can now be restored, which is false unless this node leads shard 0.

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 final class LogArchiver implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(LogArchiver.class.getName());
 
-  /// A failed attempt can be a whole backup, so the pause after it doubles up to this length.
+  /// The pause after a failure doubles up to this length, if the attempts are short.
+  private static final long RETRY_MILLIS = 2000;
+
+  /// A failed attempt can be a whole backup, so a long one gets a pause of up to this length.
   private static final long RETRY_MILLIS_MAX = 60_000;
 
   /// The time that a shutdown allows for the last commits.
@@ -42,7 +45,7 @@ final class LogArchiver implements AutoCloseable {
   ///
   /// @param remote whether the archive is in object storage, whose requests back off by themselves
   LogArchiver(Step step, long intervalMillis, boolean remote) {
-    retryMillisMax = remote ? 2000 : RETRY_MILLIS_MAX;
+    retryMillisMax = remote ? RETRY_MILLIS : RETRY_MILLIS_MAX;
     this.step = step;
     this.intervalMillis = intervalMillis;
     thread = Thread.ofPlatform().name("varve-archive").start(this::run);
@@ -52,7 +55,7 @@ final class LogArchiver implements AutoCloseable {
     try {
       long pause;
       do {
-        pause = archive() ? intervalMillis : Math.max(intervalMillis, retryMillis);
+        pause = archive() ? intervalMillis : retryMillis;
       } while (!stop.await(pause, TimeUnit.MILLISECONDS));
       archive();
     } catch (InterruptedException _) {
@@ -61,6 +64,7 @@ final class LogArchiver implements AutoCloseable {
   }
 
   private boolean archive() {
+    long began = System.nanoTime();
     try {
       if (step.archive(_ -> hasTime())) {
         status = status().after(null);
@@ -73,9 +77,15 @@ final class LogArchiver implements AutoCloseable {
       }
       return true;
     } catch (RuntimeException | OutOfMemoryError e) {
-      LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
+      if (!String.valueOf(e.getMessage()).equals(status().problem())) {
+        LOG.log(System.Logger.Level.ERROR, "Archiving the log failed: " + e.getMessage());
+      }
       status = status().after(String.valueOf(e.getMessage()));
-      retryMillis = Math.min(2 * Math.max(intervalMillis, retryMillis), retryMillisMax);
+      long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+      retryMillis =
+          Math.min(
+              2 * Math.max(intervalMillis, retryMillis),
+              Math.clamp(10 * took, RETRY_MILLIS, retryMillisMax));
       rounds =
           new Supervisor.Archiving(
               rounds().succeeded(), rounds().lastSuccess(), rounds().failed() + 1, now());

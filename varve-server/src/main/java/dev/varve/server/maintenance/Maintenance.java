@@ -5,10 +5,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.Locations;
 import dev.varve.Varve;
+import dev.varve.kv.BackupHistory;
+import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupOptions;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.Backups;
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
@@ -30,6 +33,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -40,6 +44,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -47,7 +52,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs backups and verifications one at a time on a background thread.
 ///
-/// The end of each scheduled job is stored, so restarts do not postpone the next one.
+/// Restarts do not postpone a job. The next backup is due an interval after the store's last one in
+/// the directory, or at once if it has none there; the end of each verification is stored.
 ///
 /// @threads safe
 public final class Maintenance implements Executor, AutoCloseable {
@@ -58,6 +64,12 @@ public final class Maintenance implements Executor, AutoCloseable {
   static final Pattern BACKUP_NAME = Pattern.compile("\\w[\\w.-]{0,99}");
   private static final long PAUSE_NANOS = 50_000_000;
   private static final long LOG_GROWTH_MAX = 1L << 30;
+
+  /// How often a node checks whether the scheduled backups have become its job.
+  private static final long WAITING_MILLIS = 1000;
+
+  /// The longest time for which the archive of an idle store does not show that it was idle.
+  private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
   /// The last run of a job since startup.
   ///
@@ -85,6 +97,9 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   /// A hash of the names in the backup directory before the last archiving.
   private int archivedFiles;
+
+  private long archivedNanos;
+  private long committedNanos;
 
   private @Nullable Function<Function<Store, BackupReport>, BackupReport> source;
   private @Nullable ShardBackups shards;
@@ -129,16 +144,29 @@ public final class Maintenance implements Executor, AutoCloseable {
     }
     if (config.number(Setting.BACKUP_INTERVAL) > 0) {
       backedUpAt = lastRun("backup");
+      runAfter(
+          0,
+          new Job(
+              "backup", config.number(Setting.BACKUP_INTERVAL), this::backUpIfDue, backupStatus),
+          0);
     }
-    schedule(
-        "backup",
-        config.number(Setting.BACKUP_INTERVAL),
-        () -> {
-          backupAndPrune();
-          backedUpAt = System.currentTimeMillis();
-        },
-        backupStatus);
-    schedule("verify", config.number(Setting.VERIFY_INTERVAL), this::pacedVerify, verifyStatus);
+    long interval = config.number(Setting.VERIFY_INTERVAL);
+    if (interval > 0) {
+      LongSupplier verification =
+          () -> {
+            pacedVerify();
+            recordRun("verify", System.currentTimeMillis());
+            return interval;
+          };
+      runAfter(
+          remaining(lastRun("verify"), interval),
+          new Job("verify", interval, verification, verifyStatus),
+          0);
+    }
+  }
+
+  private static long remaining(long lastMillis, long interval) {
+    return Math.clamp(lastMillis + interval - System.currentTimeMillis(), 0, interval);
   }
 
   private boolean archiveLog(ProgressListener hasTime) {
@@ -148,29 +176,31 @@ public final class Maintenance implements Executor, AutoCloseable {
     Path directory = backupDirectory(config, SCHEDULED);
     // Even an idle store must notice that a copy of it has begun to write there.
     // Object storage charges for each listing, so it is visited once a minute.
+    boolean local = !Locations.isRemote(directory);
     int files =
-        !Locations.isRemote(directory)
+        local
             ? Arrays.hashCode(directory.toFile().list())
             : (int) TimeUnit.NANOSECONDS.toMinutes(System.nanoTime());
-    if (store.lastSequence() != archived || files != archivedFiles) {
+    long now = System.nanoTime();
+    boolean committed = store.lastSequence() != archived;
+    committedNanos = committed ? now : committedNanos;
+    // A round without commits records the time, at growing intervals to spare the disk.
+    boolean stale =
+        closed || now - archivedNanos >= Math.min((now - committedNanos) / 4, IDLE_NANOS_MAX);
+    if (committed || files != archivedFiles || (local && stale)) {
       archived =
           whileNotArchiving(() ->
                   shown("ARCHIVE", hasTime, listener -> store.archiveLog(directory, listener)))
               .sequenceNumber();
       archivedFiles = files;
+      archivedNanos = now;
     }
     return true;
   }
 
-  private void schedule(String name, long interval, Runnable job, AtomicReference<Status> status) {
-    if (interval == 0) {
-      return;
-    }
-    long delay = Math.clamp(lastRun(name) + interval - System.currentTimeMillis(), 0, interval);
-    runAfter(delay, new Job(name, interval, job, status), 0);
-  }
-
-  private record Job(String name, long interval, Runnable work, AtomicReference<Status> status) {}
+  /// @param work returns the milliseconds until its next run
+  private record Job(
+      String name, long interval, LongSupplier work, AtomicReference<Status> status) {}
 
   private void runAfter(long millis, Job job, int failures) {
     try {
@@ -180,15 +210,17 @@ public final class Maintenance implements Executor, AutoCloseable {
     }
   }
 
-  /// A failed job is retried after 5 seconds, and the pause then doubles up to about an hour.
+  /// A failed job is retried after 5 seconds. The pause then doubles up to a minute, or to ten
+  /// times the length of the attempt but at most about an hour.
   private void runScheduled(Job job, int failures) {
+    long began = System.nanoTime();
     try {
-      job.work.run();
-      recordRun(job.name);
-      runAfter(job.interval, job, 0);
+      runAfter(job.work.getAsLong(), job, 0);
     } catch (RuntimeException | OutOfMemoryError e) {
       if (!closed) {
-        long pause = Math.min(job.interval, 5000L << Math.min(failures, 10));
+        long took = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        long longest = Math.min(job.interval, Math.max(60_000, 10 * took));
+        long pause = Math.min(longest, 5000L << Math.min(failures, 10));
         job.status.updateAndGet(last -> last.after(String.valueOf(e.getMessage())));
         LOG.log(
             System.Logger.Level.ERROR,
@@ -206,13 +238,14 @@ public final class Maintenance implements Executor, AutoCloseable {
 
   private long lastRun(String name) {
     byte[] stored = runs().get(name.getBytes(UTF_8));
-    return stored == null ? recordRun(name) : ByteBuffer.wrap(stored).getLong();
+    return stored == null
+        ? recordRun(name, System.currentTimeMillis())
+        : ByteBuffer.wrap(stored).getLong();
   }
 
-  private long recordRun(String name) {
-    long now = System.currentTimeMillis();
-    runs().put(name.getBytes(UTF_8), ByteBuffer.allocate(Long.BYTES).putLong(now).array());
-    return now;
+  private long recordRun(String name, long millis) {
+    runs().put(name.getBytes(UTF_8), ByteBuffer.allocate(Long.BYTES).putLong(millis).array());
+    return millis;
   }
 
   private Keyspace runs() {
@@ -245,9 +278,13 @@ public final class Maintenance implements Executor, AutoCloseable {
             from.backup(
                 directory,
                 (from == store ? options : new BackupOptions(true, false))
-                    .withReplica(source != null),
+                    .withReplicaOf(clusterName()),
                 listener);
     return source == null ? backup.apply(store) : source.apply(backup);
+  }
+
+  private @Nullable String clusterName() {
+    return shards == null ? null : shards.clusterName();
   }
 
   private <T> T whileNotArchiving(Supplier<T> work) {
@@ -273,26 +310,93 @@ public final class Maintenance implements Executor, AutoCloseable {
     return root.resolve(name);
   }
 
-  private void backupAndPrune() {
+  /// Returns the milliseconds until the next backup is due.
+  private long backUpIfDue() {
+    long interval = config.number(Setting.BACKUP_INTERVAL);
+    if (shards != null && !shards.hasCurrentData()) {
+      return Math.min(interval, WAITING_MILLIS);
+    }
+    long began = System.currentTimeMillis();
+    Optional<Instant> newest = backUpAndPrune();
+    // A former leader must not report its last failure, or an ever older success, for good.
+    if (newest.isEmpty()) {
+      backupStatus.set(new Status(0, null));
+      backedUpAt = began;
+      return Math.min(interval, WAITING_MILLIS);
+    }
+    long made = newest.get().toEpochMilli();
+    backedUpAt = made;
+    backupStatus.set(new Status(newest.get().getEpochSecond(), null));
+    if (lastRun("backup") != made) {
+      try {
+        recordRun("backup", made);
+      } catch (DiskFullException _) {
+        // Only the reported age depends on it, and only until the directory has been read.
+      }
+    }
+    // A backup that takes longer than the interval is still followed by a pause.
+    long left = remaining(made, interval);
+    return left == 0 && made >= began ? interval : left;
+  }
+
+  /// A backup from the future was taken before the clock was set back.
+  private boolean isRecent(Instant made) {
+    long age = System.currentTimeMillis() - made.toEpochMilli();
+    return Math.abs(age) < config.number(Setting.BACKUP_INTERVAL);
+  }
+
+  /// Returns the time of the newest scheduled backup, or nothing if this node takes none at
+  /// present.
+  private Optional<Instant> backUpAndPrune() {
     int keep = (int) config.number(Setting.BACKUP_KEEP);
     // The further backups that archiving takes must not shorten the time that can be restored.
     Duration age =
         Duration.ofMillis(archives() ? config.number(Setting.BACKUP_INTERVAL) : 0)
             .multipliedBy(keep);
     BackupRetention retention = new BackupRetention(keep, age);
+
     if (shards != null && (archives() || config.number(Setting.BACKUP_SHARDS) == 1)) {
-      boolean leads =
-          shown(
-              "BACKUP",
-              ProgressListener.NONE,
-              _ -> requireNonNull(shards).backUpOnSchedule(retention));
-      // A former leader must not report its last failure, or an ever older success, for good.
-      backupStatus.updateAndGet(last -> leads ? last.after(null) : new Status(0, null));
-      return;
+      return shown(
+          "BACKUP",
+          ProgressListener.NONE,
+          _ -> requireNonNull(shards).backUpOnSchedule(this::isRecent, retention));
     }
-    backup(SCHEDULED, BackupOptions.defaults());
-    whileNotArchiving(() -> Varve.backups(backupDirectory(config, SCHEDULED)).prune(retention));
-    backupStatus.updateAndGet(last -> last.after(null));
+    return Optional.of(whileNotArchiving(() -> backUpStoreAndPrune(retention)));
+  }
+
+  private Instant backUpStoreAndPrune(BackupRetention retention) {
+    Path directory = backupDirectory(config, SCHEDULED);
+    BackupInfo newest =
+        store
+            .lastBackup(directory, BackupOptions.defaults().withReplicaOf(clusterName()))
+            .orElse(null);
+    if (newest == null && archives()) {
+      // This backup has its archive from the start.
+      newest =
+          shown("BACKUP", _ -> !closed, listener -> store.archiveLog(directory, listener)).backup();
+    } else if (newest == null || !isRecent(newest.made())) {
+      try {
+        newest = backup(SCHEDULED, BackupOptions.defaults()).backup();
+      } catch (DiskFullException e) {
+        // Backups that have expired meanwhile may hold the space that the next attempt needs.
+        if (newest != null) {
+          prune(directory, newest, retention);
+        }
+        throw e;
+      }
+    }
+    prune(directory, newest, retention);
+    return newest.made();
+  }
+
+  /// Prunes the history of one backup. Those of a drill, or of its original, are not this store's.
+  private static void prune(Path directory, BackupInfo own, BackupRetention retention) {
+    Backups backups = Varve.backups(directory);
+    for (BackupHistory history : backups.histories()) {
+      if (history.backups().contains(own.number())) {
+        backups.prune(history.number(), retention);
+      }
+    }
   }
 
   /// Verifies the store at full speed.

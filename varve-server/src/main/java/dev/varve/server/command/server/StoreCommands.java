@@ -3,6 +3,7 @@ package dev.varve.server.command.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.BackupOptions;
+import dev.varve.kv.Bookmark;
 import dev.varve.kv.Change;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.Commit;
@@ -112,8 +113,20 @@ final class StoreCommands {
         "varve|changes after [CONSUMER name] [KEYSPACE name ...]",
         -3,
         ADMIN + " audit:16",
-        "Opens the connection's feed of changes to plain keyspaces.",
+        "Opens the connection's feed of changes to plain keyspaces, after a commit or a bookmark.",
         StoreCommands::changes);
+    table.add(
+        "varve|confirmfork",
+        2,
+        ADMIN + " audit:2",
+        "Declares that no consumer of the feed has seen commits that this restored store lacks.",
+        (call, _) ->
+            call.offload(
+                call.service.readWorkers,
+                () -> {
+                  call.service.store().confirmFork();
+                  return Reply.OK;
+                }));
     table.add(
         "varve|poll count",
         3,
@@ -152,9 +165,8 @@ final class StoreCommands {
     for (String layer : store.layers()) {
       store
           .layerKeyspaces(layer)
-          .forEach(
-              (name, keyspace) ->
-                  layers.computeIfAbsent(layer, _ -> new TreeMap<>()).put(name, keyspace.stats()));
+          .forEach((name, keyspace) ->
+              layers.computeIfAbsent(layer, _ -> new TreeMap<>()).put(name, keyspace.stats()));
     }
     return layers;
   }
@@ -210,7 +222,10 @@ final class StoreCommands {
         default -> throw CommandException.syntax();
       }
     }
-    FeedOptions options = new FeedOptions(args.integer(2), consumer, keyspaces);
+    Bookmark seen = args.text(2).contains("@") ? Bookmark.parse(args.text(2)) : null;
+    FeedOptions options =
+        new FeedOptions(
+            seen == null ? args.integer(2) : seen.sequence(), consumer, keyspaces, seen);
     return PlainCommands.open(call, () -> new FeedPager(call.service.store().changes(options)));
   }
 
