@@ -414,8 +414,8 @@ final class SubscriptionTest {
     subscribe();
     database.close();
     Path moved = Files.move(root.resolve("original"), root.resolve("moved"));
-    // The copy even has its original's path, as on another machine.
-    Path copy = Files.createDirectory(root.resolve("original"));
+
+    Path copy = Files.createDirectory(root.resolve("copy"));
     try (var files = Files.newDirectoryStream(moved)) {
       for (Path file : files) {
         Files.copy(file, copy.resolve(file.getFileName()));

@@ -1,7 +1,7 @@
 package dev.varve.backup;
 
 import dev.varve.format.StoreId;
-import dev.varve.fs.DirectoryPlace;
+import dev.varve.kv.DirectoryPlace;
 import dev.varve.kv.History;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.varve.backup;
 
 import dev.varve.format.HistoryFile;
 import dev.varve.format.StoreId;
-import dev.varve.fs.DirectoryPlace;
+import dev.varve.kv.DirectoryPlace;
 import dev.varve.kv.History;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

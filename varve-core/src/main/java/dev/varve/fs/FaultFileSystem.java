@@ -1,6 +1,7 @@
 package dev.varve.fs;
 
 import dev.varve.fs.FileOperation.Kind;
+import dev.varve.kv.DirectoryPlace;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-import dev.varve.kv.Place;
+import dev.varve.kv.DirectoryPlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,11 +143,6 @@ public interface FileSystem {
   ///
   /// @throws IOException if an I/O error occurs
   default void makePrivate(Path directory) throws IOException {}
-
-  /// Returns what tells a directory from a copy of it.
-  default Place place(Path directory) throws IOException {
-    return Place.NONE;
-  }
 
   /// Returns where a directory is.
   ///

@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-import dev.varve.kv.Place;
+import dev.varve.kv.DirectoryPlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,11 +59,6 @@ public abstract class ForwardingFileSystem implements FileSystem {
   @Override
   public void createDirectories(Path directory) throws IOException {
     below.createDirectories(directory);
-  }
-
-  @Override
-  public Place place(Path directory) throws IOException {
-    return below.place(directory);
   }
 
   @Override

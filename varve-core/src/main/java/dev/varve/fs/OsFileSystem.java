@@ -1,6 +1,6 @@
 package dev.varve.fs;
 
-import dev.varve.kv.Place;
+import dev.varve.kv.DirectoryPlace;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -140,18 +141,6 @@ public final class OsFileSystem implements FileSystem {
   }
 
   @Override
-  public Place place(Path directory) throws IOException {
-    BasicFileAttributes file = Files.readAttributes(directory, BasicFileAttributes.class);
-    // A file system without that time returns the one of the last change, or 1970.
-    boolean known =
-        !file.creationTime().equals(file.lastModifiedTime()) && file.creationTime().toMillis() > 0;
-    return new Place(
-        String.valueOf(file.fileKey()),
-        directory.toRealPath().toString(),
-        known ? file.creationTime().toString() : "");
-  }
-
-  @Override
   public void makePrivate(Path directory) throws IOException {
     PrivateFiles.restrict(directory);
   }
@@ -189,7 +178,25 @@ public final class OsFileSystem implements FileSystem {
 
   @Override
   public DirectoryPlace placeOf(Path directory) throws IOException {
-    return DirectoryPlace.of(directory);
+    BasicFileAttributes basic = Files.readAttributes(directory, BasicFileAttributes.class);
+    // Without a creation time, the JDK reports the last modification.
+    Object created =
+        basic.creationTime().equals(basic.lastModifiedTime()) ? "" : basic.creationTime();
+    boolean unix = directory.getFileSystem().supportedFileAttributeViews().contains("unix");
+    return DirectoryPlace.of(
+        hostName(),
+        directory.toRealPath(),
+        unix ? Files.getAttribute(directory, "unix:dev") : "",
+        created + " " + (unix ? Files.getAttribute(directory, "unix:ino") : ""));
+  }
+
+  /// `InetAddress` would ask a name server.
+  private static String hostName() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+    } catch (IOException _) {
+      return Objects.requireNonNullElse(System.getenv("COMPUTERNAME"), "");
+    }
   }
 
   @Override

@@ -313,9 +313,9 @@ public interface Store extends AutoCloseable {
     return changes(FeedOptions.after(after));
   }
 
-  /// Returns what tells the store's directory from a plain copy of it.
-  default Place place() {
-    return Place.NONE;
+  /// Returns where the store's directory is, by which a plain copy can notice that it is one.
+  default DirectoryPlace place() {
+    return DirectoryPlace.named("");
   }
 
   /// Returns the origin of the commits so far.

@@ -9,6 +9,7 @@ import dev.varve.kv.BackupReport;
 import dev.varve.kv.ChangeFeed;
 import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.Codec;
+import dev.varve.kv.DirectoryPlace;
 import dev.varve.kv.DiskSpace;
 import dev.varve.kv.Durability;
 import dev.varve.kv.ExpiringKeyspace;
@@ -24,7 +25,6 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.NamedSnapshot;
-import dev.varve.kv.Place;
 import dev.varve.kv.PreparedTransaction;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RecoveryReport;
@@ -93,7 +93,7 @@ public final class OpenStore implements ImportJournal.Host {
   private final LayerResources resources;
   private final MasterKey masterKey;
   private final ExpiryTables expiry;
-  private volatile @Nullable Place place;
+  private volatile @Nullable DirectoryPlace place;
   private final MapCodecs codecs;
   private final ExpirySweeper sweeper;
   private final long openedNanos;
@@ -490,11 +490,11 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
-  public Place place() {
-    Place known = place;
+  public DirectoryPlace place() {
+    DirectoryPlace known = place;
     if (known == null) {
       try {
-        known = core.fileSystem().place(core.directory());
+        known = core.fileSystem().placeOf(core.directory());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -3,15 +3,21 @@ package dev.varve.cli.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.Keyspace;
-import dev.varve.kv.Place;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /// The name of a store's session on a broker. A copy of the store gets another name, because it
 /// would take the messages of its original.
@@ -23,17 +29,27 @@ final class MqttSession {
   private final byte[] nameKey;
   private final byte[] ownerKey;
 
-  private final String history;
-  private final Place place;
+  /// The store's history, and the file key and the path of its directory.
+  private final List<String> owner;
 
-  MqttSession(Store store, Collection<String> topics) {
+  MqttSession(Store store, @Nullable Path directory, Collection<String> topics) {
     this.store = store;
     names = store.keyspace("record:clients");
     UUID id = UUID.nameUUIDFromBytes(String.join("\n", new TreeSet<>(topics)).getBytes(UTF_8));
     nameKey = ("1:" + id).getBytes(UTF_8);
     ownerKey = ("2:" + id).getBytes(UTF_8);
-    history = Long.toHexString(store.history().id());
-    place = store.place();
+    try {
+      owner =
+          List.of(
+              Long.toHexString(store.history().id()),
+              directory == null
+                  ? ""
+                  : String.valueOf(
+                      Files.readAttributes(directory, BasicFileAttributes.class).fileKey()),
+              directory == null ? "" : directory.toRealPath().toString());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Returns the name, which is durable.
@@ -46,7 +62,7 @@ final class MqttSession {
     String text = new String(name, UTF_8);
     if (known == null
         ? store.history().parent() == 0
-        : isOwner(new String(known, UTF_8).split("\n", 2))) {
+        : isOwner(new String(known, UTF_8).split("\n", 3))) {
       return Arrays.equals(known, ownerBytes()) ? text : save(text);
     }
     Tally.warn(
@@ -57,8 +73,11 @@ final class MqttSession {
     return renew();
   }
 
+  /// A moved directory keeps its file key, and some file systems change that when they are mounted.
   private boolean isOwner(String[] known) {
-    return known.length == 2 && known[0].equals(history) && Place.parse(known[1]).isSame(place);
+    return known.length == 3
+        && known[0].equals(owner.get(0))
+        && (known[1].equals(owner.get(1)) || known[2].equals(owner.get(2)));
   }
 
   /// Replaces the name.
@@ -69,7 +88,7 @@ final class MqttSession {
   }
 
   private byte[] ownerBytes() {
-    return (history + "\n" + place.text()).getBytes(UTF_8);
+    return String.join("\n", owner).getBytes(UTF_8);
   }
 
   private String save(String name) {

@@ -86,9 +86,9 @@ final class MqttSource implements Source {
   private boolean hadSession;
   private volatile CompletableFuture<Void> lost = new CompletableFuture<>();
 
-  MqttSource(Subscription subscription, Store store, Inbox inbox) {
+  MqttSource(Subscription subscription, Store store, @Nullable Path directory, Inbox inbox) {
     String given = subscription.clientId();
-    session = given == null ? new MqttSession(store, subscription.topics()) : null;
+    session = given == null ? new MqttSession(store, directory, subscription.topics()) : null;
     name = given != null ? given : requireNonNull(session).open();
     this.subscription = subscription;
     this.inbox = inbox;
@@ -171,8 +171,9 @@ final class MqttSource implements Source {
     return new Client(
         mqtt.toRx()
             .publishes(MqttGlobalPublishFilter.ALL, true)
-            .doOnNext(each ->
-                accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
+            .doOnNext(
+                each ->
+                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
         () ->
             mqtt.connectWith()
                 .cleanStart(false)
@@ -200,8 +201,9 @@ final class MqttSource implements Source {
     return new Client(
         mqtt.toRx()
             .publishes(MqttGlobalPublishFilter.ALL, true)
-            .doOnNext(each ->
-                accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
+            .doOnNext(
+                each ->
+                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
         () ->
             mqtt.connectWith()
                 .cleanSession(false)

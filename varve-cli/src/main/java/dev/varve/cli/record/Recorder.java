@@ -14,6 +14,7 @@ import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -63,8 +64,9 @@ public final class Recorder implements AutoCloseable {
   private volatile @Nullable Throwable failure;
 
   /// Creates the tables whose names are known, so that a sync can open them. Does not connect.
-
-  public Recorder(Store store, Subscription subscription) {
+  ///
+  /// @param directory the store's, or null if it is in memory
+  public Recorder(Store store, @Nullable Path directory, Subscription subscription) {
     this.subscription = subscription;
     disk = new DiskWatch(requireNonNullElse(subscription.maxSize(), 0L) > 0);
     inbox =
@@ -89,7 +91,7 @@ public final class Recorder implements AutoCloseable {
       }
       source =
           subscription.isMqtt()
-              ? new MqttSource(subscription, store, inbox)
+              ? new MqttSource(subscription, store, directory, inbox)
               : new BridgeSource(subscription, inbox, tally);
     } catch (RuntimeException e) {
       database.close();

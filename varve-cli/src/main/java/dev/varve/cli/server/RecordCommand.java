@@ -56,7 +56,7 @@ final class RecordCommand implements Callable<Integer> {
     Sync.Builder toBase = sync.builder(console);
     Recorder recorder;
     try (StoreAccess.Lease lease = root.access().existingOrNew();
-        Recorder open = new Recorder(lease.store(), subscription);
+        Recorder open = new Recorder(lease.store(), root.directory(), subscription);
         Database tables = Database.on(lease.store());
         Sync sending = toBase == null ? null : toBase.open(tables)) {
       recorder = open;

@@ -64,7 +64,8 @@ final class ServeCommand implements Callable<Integer> {
     Recorder recorder;
     try (Store store = open(directory, config);
         VarveServer server = VarveServer.start(store, config);
-        Recorder recording = subscription == null ? null : new Recorder(store, subscription);
+        Recorder recording =
+            subscription == null ? null : new Recorder(store, directory, subscription);
         Database tables = toBase == null ? null : Database.on(store);
         Sync sending = toBase == null || tables == null ? null : toBase.open(tables)) {
       if (sending != null) {

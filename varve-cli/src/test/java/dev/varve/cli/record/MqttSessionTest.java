@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MqttSessionTest {
   private static String name(Path directory) {
     try (Store store = Varve.open(directory)) {
-      return new MqttSession(store, List.of("r/#")).open();
+      return new MqttSession(store, directory, List.of("r/#")).open();
     }
   }
 

@@ -313,14 +313,15 @@ final class MqttTest {
     publish("a/b", MqttQos.AT_LEAST_ONCE, List.of("x".repeat(40 << 20), "y".repeat(2 << 20), "2"));
     await(() -> query("SELECT sum(value) FROM t").equals("2"));
     assertEquals("2," + (2 << 20), query("SELECT count(*), max(length(raw)) FROM t"));
-    await(() -> {
-      try (InputStream in =
-          URI.create("http://127.0.0.1:" + httpPort + "/metrics").toURL().openStream()) {
-        String metrics = new String(in.readAllBytes(), UTF_8);
-        return Stream.of("received_total 3", "stored_total 2", "dropped_total 1")
-            .allMatch(each -> metrics.contains("varve_messages_" + each));
-      }
-    });
+    await(
+        () -> {
+          try (InputStream in =
+              URI.create("http://127.0.0.1:" + httpPort + "/metrics").toURL().openStream()) {
+            String metrics = new String(in.readAllBytes(), UTF_8);
+            return Stream.of("received_total 3", "stored_total 2", "dropped_total 1")
+                .allMatch(each -> metrics.contains("varve_messages_" + each));
+          }
+        });
   }
 
   @Test
@@ -328,7 +329,7 @@ final class MqttTest {
     Path robot = directory.resolve("robot");
     String shared;
     try (Store store = Varve.open(robot)) {
-      shared = new MqttSession(store, List.of("r/#")).open();
+      shared = new MqttSession(store, robot, List.of("r/#")).open();
     }
     startBroker();
     startVarve(
@@ -338,8 +339,9 @@ final class MqttTest {
             "robot",
             "serve --port %d --http-port off --record mqtt://127.0.0.1:%d --record-topic r/#"
                 + " --record-table t"));
-    await(() ->
-        logged("broker.log", "SUBACK to varve") > logged("broker.log", "SUBACK to " + shared));
+    await(
+        () ->
+            logged("broker.log", "SUBACK to varve") > logged("broker.log", "SUBACK to " + shared));
     assertEquals(1, logged("varve.log", "starting a new session"));
     publishNumbers(0, 100);
     await(() -> query("SELECT count(DISTINCT n) FROM t").equals("100"));

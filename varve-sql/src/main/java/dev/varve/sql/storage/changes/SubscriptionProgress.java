@@ -1,9 +1,7 @@
 package dev.varve.sql.storage.changes;
 
-import static java.util.Objects.requireNonNullElse;
-
+import dev.varve.kv.DirectoryPlace;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.Place;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Subscription;
 import dev.varve.sql.catalog.TaggedRecord;
@@ -14,6 +12,7 @@ import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteSet;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +26,8 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   /// The position before which all commits have been applied, and the slot from which they came.
   ///
   /// @param history that of the store which has applied them, or 0 if it is unknown
-  /// @param place the [Place] of that store, or empty
-  public record Applied(long position, String slot, long history, String place) {}
+  /// @param place the parts of its [DirectoryPlace], or none
+  public record Applied(long position, String slot, long history, List<Long> place) {}
 
   private Space space() {
     return subscription.spaces().getFirst();
@@ -43,7 +42,7 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   public Applied applied() {
     byte[] stored = context.read(space(), key(0));
     return stored == null
-        ? new Applied(0, "", 0, "")
+        ? new Applied(0, "", 0, List.of())
         : TaggedRecord.decode(
             stored,
             in ->
@@ -51,7 +50,7 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
                     in.number(1),
                     in.text(2),
                     in.number(TaggedRecord.IGNORABLE),
-                    requireNonNullElse(in.optionalText(TaggedRecord.IGNORABLE + 1), "")));
+                    in.numbers(TaggedRecord.IGNORABLE + 1)));
   }
 
   /// Records that the commits before a position have been applied.
@@ -62,15 +61,24 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   /// Returns whether this store is a copy of the one that runs the subscription.
   public boolean isCopy() {
     Applied known = applied();
+    List<Long> was = known.place;
     return (known.history != 0 && history() != 0 && known.history != history())
-        || (!known.place.isEmpty()
-            && !place().equals(Place.NONE)
-            && !Place.parse(known.place).isSame(place()));
+        || (!was.isEmpty()
+            && storage().isLocal()
+            && !new DirectoryPlace(was.get(0), was.get(1), was.get(2), was.get(3))
+                .matches(storage().store().place()));
   }
 
-  private Place place() {
-    Storage storage = context.transaction().store().storage;
-    return storage.isLocal() ? storage.store().place() : Place.NONE;
+  private Storage storage() {
+    return context.transaction().store().storage;
+  }
+
+  private List<Long> place() {
+    if (!storage().isLocal()) {
+      return List.of();
+    }
+    DirectoryPlace place = storage().store().place();
+    return List.of(place.host(), place.path(), place.device(), place.inode());
   }
 
   /// Lets this store run the subscription.
@@ -80,21 +88,20 @@ public record SubscriptionProgress(StatementContext context, Subscription subscr
   }
 
   private long history() {
-    return context.transaction().store().storage.history();
+    return storage().history();
   }
 
   /// A cluster without a history of its own keeps that of its other site, or else records one that
   /// no restore has.
   private void save(long position, String slot) {
     long known = history() != 0 ? history() : applied().history;
-    Place place = place();
     put(
         0,
         TaggedRecord.encode(out ->
             out.number(1, position)
                 .text(2, slot)
                 .number(TaggedRecord.IGNORABLE, known == 0 ? 1 : known)
-                .text(TaggedRecord.IGNORABLE + 1, place.equals(Place.NONE) ? "" : place.text())));
+                .numbers(TaggedRecord.IGNORABLE + 1, place())));
   }
 
   /// Returns the position from which commits apply to each table, by id. Some may have been
