@@ -20,10 +20,6 @@ final class Receiver {
   /// One message tries this many rejected rows again.
   private static final int RETRIED_MAX = 256;
 
-  /// The end of the history of a table that is no time series, while the rows that the device asks
-  /// to remove are to be [retired][RetiredRows] instead.
-  private static final long RETIRING = 1;
-
   private final Statements statements;
   private final Bytes.In in;
 
@@ -142,8 +138,12 @@ final class Receiver {
     boolean retires = !series && generation.retires(source.get("generation"));
     if (follows && (retires || generation.replaces()) && position.exists()) {
       if (!series) {
-        source.set("history", retires ? RETIRING : Long.MIN_VALUE);
+        // Such a table has no end of its history, so the column says what a removal means.
+        source.set("history", retires ? generation.fresh() : Long.MIN_VALUE);
         source.save();
+        if (!retires && generation.fresh() != source.get("generation")) {
+          new RetiredRows(context, shape).revive(source.get("generation"));
+        }
       }
       return false;
     }
@@ -155,7 +155,8 @@ final class Receiver {
     if (!same || source.exists()) {
       // Another stream makes the device send all rows.
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
-      if (shape.identity() != RowIdentity.SERIES || kept != Long.MAX_VALUE) {
+      // Rejected rows stay with their history, because the base has no other copy of them.
+      if (series ? kept != Long.MAX_VALUE : source.get("history") <= 0) {
         new Rejections(context, shape).clear();
       }
     }
@@ -247,11 +248,11 @@ final class Receiver {
 
   /// Returns false if the rows have to be deleted.
   private boolean retire(StatementContext context, List<Long> ids) {
-    boolean retiring = DevicePosition.source(context, shape).get("history") == RETIRING;
-    if (retiring) {
-      new RetiredRows(context, shape).add(ids);
+    long generation = DevicePosition.source(context, shape).get("history");
+    if (generation > 0) {
+      new RetiredRows(context, shape).add(ids, generation);
     }
-    return retiring;
+    return generation > 0;
   }
 
   /// Locks the position, and returns the device's latest time.

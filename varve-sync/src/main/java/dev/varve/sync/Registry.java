@@ -132,7 +132,7 @@ CREATE TABLE varve_sync.writers_v1 (device text, table_name text, history bigint
   private static final String RETIRED =
 """
 CREATE TABLE varve_sync.retired_v1 (device text, table_name text, id bigint,
-  PRIMARY KEY (device, table_name, id))\
+        generation bigint NOT NULL, PRIMARY KEY (device, table_name, id))\
 """;
 
   /// A grant with a pattern creates no table in a database that has this many.

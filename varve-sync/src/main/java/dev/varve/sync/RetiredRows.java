@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class RetiredRows {
   static final String TABLE = "retired_v1";
 
+  private static final int GENERATION = 3;
+
   private final StatementContext context;
   private final Shape shape;
   private final Table table;
@@ -33,26 +35,41 @@ final class RetiredRows {
   private RowCursor scan() {
     Object[] owner = {shape.device(), shape.name()};
     IndexRange range = new IndexRange(owner, Long.MIN_VALUE, true, null, false);
-    return context.scan(table, requireNonNull(table.primaryKey()), range, false, new int[] {2});
+    return context.scan(
+        table, requireNonNull(table.primaryKey()), range, false, new int[] {GENERATION});
   }
 
   private byte @Nullable [] find(long id) {
     @Nullable Object[] found =
-        empty ? null : context.get(table, row(id), new int[] {Table.ROW_KEY});
+        empty
+            ? null
+            : context.get(
+                table, new Object[] {shape.device(), shape.name(), id}, new int[] {Table.ROW_KEY});
     return found == null ? null : (byte[]) found[0];
-  }
-
-  private Object[] row(long id) {
-    return new Object[] {shape.device(), shape.name(), id};
   }
 
   boolean contains(long id) {
     return find(id) != null;
   }
 
-  void add(List<Long> ids) {
+  /// @param generation the one that has taken the name
+  void add(List<Long> ids, long generation) {
     TableWriter writer = TableWriter.of(context, table);
-    ids.stream().distinct().filter(id -> !contains(id)).forEach(id -> writer.insert(row(id)));
+    ids.stream()
+        .distinct()
+        .filter(id -> !contains(id))
+        .forEach(id -> writer.insert(new Object[] {shape.device(), shape.name(), id, generation}));
+  }
+
+  /// Takes back the rows that a generation has retired, because it has turned out to be their copy.
+  void revive(long generation) {
+    try (RowCursor rows = scan()) {
+      while (rows.next()) {
+        if (rows.row()[0] instanceof Long own && own == generation) {
+          var _ = TableWriter.of(context, table).delete(rows.key());
+        }
+      }
+    }
   }
 
   /// Forgets the rows that the present table has written again under the same key.

@@ -194,6 +194,19 @@ class KeepingTest {
     assertClean(30);
   }
 
+  @Test
+  void rejected_row_outlasts_its_table() {
+    device.run("CREATE TABLE t " + PLAIN);
+    sync();
+    base.run("ALTER TABLE t ADD CONSTRAINT picky CHECK (n <> 2)");
+    insert(1, 3);
+    assertThrows(SyncException.class, this::sync);
+    device.run("DROP TABLE t", "CREATE TABLE t " + PLAIN);
+    base.run("ALTER TABLE t DROP CONSTRAINT picky");
+    sync();
+    assertEquals(3, onBase());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {KEYED, SERIAL, PLAIN})
   void copy_replaces_only_the_rows_of_its_original(String definition) {
@@ -219,6 +232,20 @@ class KeepingTest {
     sync();
     assertEquals(List.of("109|9"), base.rows(summary));
     assertClean(9);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {KEYED, SERIAL, PLAIN, SERIES})
+  void copy_that_is_filled_after_its_first_sync_arrives_once(String definition) {
+    device.run("CREATE TABLE t " + definition);
+    insert(1, 100);
+    sync();
+    device.run("ALTER TABLE t RENAME TO old", "CREATE TABLE t " + definition);
+    sync();
+    device.run("INSERT INTO t (n, v) SELECT n, upper(v) FROM old WHERE n > 1", "DROP TABLE old");
+    sync();
+    assertEquals(List.of("99|MUG"), base.rows("SELECT count(*), max(v) FROM t"));
+    assertClean(99);
   }
 
   @ParameterizedTest

@@ -25,8 +25,16 @@ public record SyncGeneration(long number, boolean replaces, long keptThrough) {
   ///
   /// @param copy whether it replaces the rows of this one, which otherwise stay as history
   SyncGeneration nextOfRows(boolean copy) {
-    long next = next(copy, 0).number;
-    return new SyncGeneration(next, copy, !copy ? -next : fresh() != 0 ? -fresh() : Long.MIN_VALUE);
+    if (copy) {
+      return nextCopy(fresh());
+    }
+    long next = next(false, 0).number;
+    return new SyncGeneration(next, false, -next);
+  }
+
+  /// Returns the next generation, which replaces all rows since a [#fresh] one.
+  SyncGeneration nextCopy(long fresh) {
+    return next(true, fresh != 0 ? -fresh : Long.MIN_VALUE);
   }
 
   /// Returns the number of such a table's last generation that was no copy, or 0 for the first.

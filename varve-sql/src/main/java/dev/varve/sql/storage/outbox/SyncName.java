@@ -25,9 +25,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param left whether the table has lost the name
 /// @param predecessor the id of the table that had the name before, or 0
+/// @param freshBefore the [fresh number][SyncGeneration#fresh] of that table
 /// @param evictedThrough the latest time that retention had removed when the table left
 record SyncName(
-    int table, SyncGeneration generation, boolean left, int predecessor, long evictedThrough) {
+    int table,
+    SyncGeneration generation,
+    boolean left,
+    int predecessor,
+    long freshBefore,
+    long evictedThrough) {
   private static final byte VERSION = 2;
   private static final byte PREFIX = 'y';
 
@@ -62,6 +68,7 @@ record SyncName(
                     next,
                     false,
                     next.replaces() ? 0 : predecessor,
+                    old == null ? 0 : same ? old.freshBefore : old.generation.fresh(),
                     old == null ? Long.MIN_VALUE : old.evictedThrough)
                 .encode(),
             0);
@@ -83,9 +90,10 @@ record SyncName(
     boolean same = next.id() == table;
     boolean copy = same ? isLateCopy(store) : Lineage.isCopy(store, next.id(), table);
     if (RowIdentity.of(next) != RowIdentity.SERIES) {
-      return same && next.series() != null && !copy
-          ? generation
-          : generation.nextOfRows(same || copy);
+      if (same && copy) {
+        return generation.nextCopy(freshBefore);
+      }
+      return same && next.series() != null ? generation : generation.nextOfRows(same || copy);
     }
     if (same && !copy) {
       return generation;
@@ -121,14 +129,16 @@ record SyncName(
     long evicted = Losses.decode(synced.read(SyncedTable.LOSSES)).evictedThrough();
     byte[] key = key(store.schema().schemaName(table), table);
     if (catalog.read(key) == null) {
-      SyncName first = new SyncName(table.id(), SyncGeneration.FIRST, true, 0, evicted);
+      SyncName first = new SyncName(table.id(), SyncGeneration.FIRST, true, 0, 0, evicted);
       batch.put(catalog.keyspace, key, first.encode());
     }
     try (Entries names = catalog.committed(KeyRange.prefix(new byte[] {PREFIX}))) {
       while (names.next()) {
         SyncName old = requireNonNull(decode(names.value().toArray()));
         if (old.table == table.id()) {
-          SyncName left = new SyncName(old.table, old.generation, true, old.predecessor, evicted);
+          SyncName left =
+              new SyncName(
+                  old.table, old.generation, true, old.predecessor, old.freshBefore, evicted);
           batch.put(catalog.keyspace, names.key(), left.encode());
         }
       }
@@ -136,12 +146,13 @@ record SyncName(
   }
 
   private byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(38).put(VERSION).putInt(table);
+    ByteBuffer out = ByteBuffer.allocate(46).put(VERSION).putInt(table);
     out.putLong(generation.number()).put((byte) (generation.replaces() ? 1 : 0));
     return out.putLong(generation.keptThrough())
         .putInt(left ? 1 : 0)
         .putLong(evictedThrough)
         .putInt(predecessor)
+        .putLong(freshBefore)
         .array();
   }
 
@@ -154,6 +165,8 @@ record SyncName(
     SyncGeneration generation = new SyncGeneration(in.getLong(), in.get() != 0, in.getLong());
     boolean left = in.getInt() != 0;
     long evicted = in.getLong();
-    return new SyncName(table, generation, left, stored[0] == 1 ? 0 : in.getInt(), evicted);
+    return stored[0] == 1
+        ? new SyncName(table, generation, left, 0, 0, evicted)
+        : new SyncName(table, generation, left, in.getInt(), in.getLong(), evicted);
   }
 }
