@@ -281,7 +281,7 @@ final class SqlClusterTest {
         CREATE MATERIALIZED VIEW shop.sold WITH (continuous) AS
           SELECT time_bucket('1m', ts), count(*) FROM shop.sales GROUP BY 1;
         REFRESH MATERIALIZED VIEW shop.sold;
-        ALTER TABLE shop.sales SET (ttl = '1 day');
+        ALTER TABLE shop.sales SET (ttl = '1 day', confirm);
         INSERT INTO shop.sales VALUES (timestamp_secs(5));
         ALTER DATABASE varve SET search_path = public, shop
         """);
