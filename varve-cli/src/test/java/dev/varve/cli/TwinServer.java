@@ -3,6 +3,8 @@ package dev.varve.cli;
 import dev.varve.Varve;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.BackupHistory;
+import dev.varve.kv.Backups;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
@@ -14,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -160,6 +163,12 @@ abstract class TwinServer implements AutoCloseable {
     @Override
     void backUp() {
       store.backup(BACKUPS);
+      // A restored store has replaced its original.
+      Backups backups = Varve.backups(disk, BACKUPS, null);
+      List<BackupHistory> histories = backups.histories();
+      if (histories.size() > 1) {
+        backups.retireHistory(histories.get(histories.size() - 2).number());
+      }
     }
 
     @Override

@@ -103,9 +103,8 @@ final class SqlClusterTest {
       nodes.onLeader("CREATE INDEX IF NOT EXISTS down ON t ((-id))");
       nodes.onLeader("BEGIN; " + more + "; ROLLBACK");
       nodes.onLeader(more + "; DELETE FROM t WHERE id = 7000");
-      ALL.forEach(
-          node ->
-              assertEquals("23998000", on(nodes, node, "varve", "SELECT sum(length(s)) FROM t")));
+      ALL.forEach(node ->
+          assertEquals("23998000", on(nodes, node, "varve", "SELECT sum(length(s)) FROM t")));
       assertEquals(1, Nodes.distinctChecksums(nodes.redisPort(0)));
       for (ClusterNode node : running) {
         Store store = node.replicas.first().data().store();
