@@ -87,11 +87,10 @@ class ShardFailureTest {
     for (int round = 0; round < 2; round++) {
       run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
       assertEquals(round, number(session, "SELECT count(*) FROM fees"));
-      other.atomically(
-          () -> {
-            add(other, idOn(shards, 1), -1);
-            run(other, "INSERT INTO fees VALUES (1)");
-          });
+      other.atomically(() -> {
+        add(other, idOn(shards, 1), -1);
+        run(other, "INSERT INTO fees VALUES (1)");
+      });
       if (round == 0) {
         assertEquals("40001", failure(() -> total(session)));
       } else {
@@ -347,12 +346,13 @@ class ShardFailureTest {
     Session session = shards.session();
     run(
         session,
-        "CREATE TABLE heat (k int, at timestamptz NOT NULL) TIMESERIES (at) TTL 30d DISTRIBUTE BY"
+        "CREATE TABLE heat (k int, at timestamptz NOT NULL) TIMESERIES (at) TTL 90d DISTRIBUTE BY"
             + " (k)");
     run(
         session,
         "INSERT INTO heat SELECT k, now() - d * interval '9 days' FROM generate_series(1, 40) k,"
             + " generate_series(0, 5) d");
+    run(session, "ALTER TABLE heat SET (ttl = '30 days')");
     awaitRows(session, 160);
     shards.move(0, 8000, 2);
     shards.elect(2);
