@@ -12,7 +12,10 @@ import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.type.SqlException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Applies changes to the base's table, with the records that follow from them. The caller has
 /// locked the device's position.
@@ -78,17 +81,26 @@ final class BatchWriter {
     return statements.runAs(
         null,
         context -> {
-          long[] allowed = {EXPIRED_MAX - new Rejections(context, shape).report().count()};
           RowRules rules = TableWriter.of(context, table).rows.rules;
-          List<Outbox.Change> kept =
+          Map<Boolean, List<Outbox.Change>> expired =
               changes.stream()
-                  .filter(each ->
-                      each.deleted() || !isExpired(context, rules, each) || allowed[0]-- > 0)
-                  .toList();
+                  .collect(
+                      Collectors.partitioningBy(
+                          each -> !each.deleted() && isExpired(context, rules, each)));
+          List<Outbox.Change> old = requireNonNull(expired.get(true));
+          long allowed =
+              old.isEmpty()
+                  ? 0
+                  : Math.max(0, EXPIRED_MAX - new Rejections(context, shape).report().count());
+          if (old.size() <= allowed) {
+            return changes;
+          }
           DevicePosition position = new DevicePosition(context, shape);
-          position.add("lost", changes.size() - kept.size());
+          position.add("lost", old.size() - allowed);
           position.save();
-          return kept;
+          return Stream.concat(
+                  requireNonNull(expired.get(false)).stream(), old.stream().limit(allowed))
+              .toList();
         });
   }
 

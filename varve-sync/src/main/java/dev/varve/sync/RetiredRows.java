@@ -12,7 +12,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The [ids][RowDigest.Print#id] of the base's rows that came from a table which the device has
-/// since dropped and created anew. They are history, so no comparison sees them.
+/// since dropped and recreated. They are history, so no comparison sees them.
 final class RetiredRows {
   static final String TABLE = "retired_v1";
 

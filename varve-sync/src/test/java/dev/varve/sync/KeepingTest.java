@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Which rows a device and its base keep when tables expire, are created anew or are restored.
+/// Which rows a device and its base keep when tables expire, are recreated or are restored.
 class KeepingTest {
   private static final long DAY = 86_400_000;
   private static final String KEYED =
@@ -165,7 +165,7 @@ class KeepingTest {
 
   @ParameterizedTest
   @ValueSource(strings = {KEYED, SERIAL, PLAIN, SERIES})
-  void table_that_is_created_anew_leaves_its_history_on_the_base(String definition) {
+  void recreated_table_leaves_its_history_on_the_base(String definition) {
     String create = "CREATE TABLE t " + definition;
     boolean keyed = definition.equals(KEYED);
     device.run(create);
@@ -192,6 +192,20 @@ class KeepingTest {
     sync();
     assertEquals(rows + 30, onBase());
     assertClean(30);
+  }
+
+  @Test
+  @Tag("slow")
+  void base_counts_the_expired_rows_that_it_no_longer_sets_aside() {
+    base.run(
+        "CREATE TABLE t (device TEXT, ts TIMESTAMPTZ, n INT, v TEXT, sync_id BIGINT) TIMESERIES(ts)"
+            + " TTL 1d");
+    device.run("CREATE TABLE t " + SERIES, "INSERT INTO t VALUES (now(), 0, 'cup')");
+    insert(1, 10_050);
+    assertThrows(SyncException.class, this::sync);
+    assertEquals(1, onBase());
+    assertEquals(10_000, base.number("SELECT count(*) FROM varve_sync.rejected"));
+    assertEquals(50, base.number("SELECT lost FROM varve_sync.status"));
   }
 
   @Test

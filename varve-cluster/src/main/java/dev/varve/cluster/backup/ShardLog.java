@@ -67,7 +67,7 @@ public final class ShardLog {
         });
   }
 
-  /// Returns whether a change is part of the state that a restore gives back.
+  /// Returns whether a change is part of the state that a restore returns.
   public static boolean isArchived(Change change) {
     return !change.keyspace().equals(ShardStore.MESSAGES)
         && ShardStore.isBackedUp(change.keyspace());

@@ -49,7 +49,7 @@ final class SentDeletions {
     }
   }
 
-  /// Returns whether the base may have deleted rows that only a repair can find.
+  /// Returns whether the base may still have rows that were deleted here, and needs a repair.
   static boolean isIncomplete(SyncedTable synced) {
     byte[] stored = synced.read(SyncedTable.DELETIONS);
     return stored != null && Records.open(stored, VERSION).get() != 0;
