@@ -12,7 +12,7 @@ import dev.varve.kv.Change;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.transaction.WholeShards;
+import dev.varve.server.redis.transaction.WholeShards;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.varve.cluster;
 
 import dev.varve.cluster.backup.ShardLog;
 import dev.varve.kv.BackupInfo;
-import dev.varve.server.transaction.WholeShards;
+import dev.varve.server.redis.transaction.WholeShards;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -40,12 +40,11 @@ final class Archives {
     long term = status.replicas().first().raftTerm();
     try {
       BackupInfo made =
-          backup.run(
-              start -> {
-                ArchiveRun run = new ArchiveRun(jobs, status.peers(), volumes, start);
-                unfinished = run;
-                runs.put(run, term);
-              });
+          backup.run(start -> {
+            ArchiveRun run = new ArchiveRun(jobs, status.peers(), volumes, start);
+            unfinished = run;
+            runs.put(run, term);
+          });
       runs.keySet().removeIf(run -> run != unfinished);
       return made;
     } catch (RuntimeException e) {

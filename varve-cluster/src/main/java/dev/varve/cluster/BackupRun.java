@@ -11,7 +11,7 @@ import dev.varve.kv.CorruptionException;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -121,29 +121,28 @@ final class BackupRun {
   /// Takes the cut: locks all shards, has a replica of each pin a snapshot, and releases the locks.
   /// Every transaction is then in all of the snapshots or in none.
   private List<Pinned> cut() {
-    return sharding.cut(
-        indexes -> {
-          UUID id = UUID.randomUUID();
-          List<Pinned> cut;
-          try {
-            cut =
-                jobs.forAll(
-                    indexes.entrySet(),
-                    cancellation,
-                    (each, stop) -> pin(new Pins.Pin(id, each.getKey(), each.getValue()), stop));
-          } catch (UsageException e) {
-            onlyLeaders = true;
-            throw new NotCommittedException(String.valueOf(e.getMessage()));
-          }
-          // The locks do not hold up the last step of a migration.
-          BitSet owned = new BitSet();
-          cut.forEach(pinned -> owned.or(pinned.slots));
-          if (owned.cardinality() != Slots.COUNT
-              || cut.stream().mapToInt(pinned -> pinned.slots.cardinality()).sum() != Slots.COUNT) {
-            throw new NotCommittedException("a slot is moving");
-          }
-          return cut;
-        });
+    return sharding.cut(indexes -> {
+      UUID id = UUID.randomUUID();
+      List<Pinned> cut;
+      try {
+        cut =
+            jobs.forAll(
+                indexes.entrySet(),
+                cancellation,
+                (each, stop) -> pin(new Pins.Pin(id, each.getKey(), each.getValue()), stop));
+      } catch (UsageException e) {
+        onlyLeaders = true;
+        throw new NotCommittedException(String.valueOf(e.getMessage()));
+      }
+      // The locks do not hold up the last step of a migration.
+      BitSet owned = new BitSet();
+      cut.forEach(pinned -> owned.or(pinned.slots));
+      if (owned.cardinality() != Slots.COUNT
+          || cut.stream().mapToInt(pinned -> pinned.slots.cardinality()).sum() != Slots.COUNT) {
+        throw new NotCommittedException("a slot is moving");
+      }
+      return cut;
+    });
   }
 
   private Pinned pin(Pins.Pin pin, Runnable stop) {

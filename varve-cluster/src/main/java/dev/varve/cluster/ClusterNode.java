@@ -26,7 +26,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

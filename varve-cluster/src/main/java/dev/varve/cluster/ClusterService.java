@@ -24,8 +24,8 @@ import dev.varve.server.cluster.ShardBackups;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.cluster.Sites;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -250,15 +250,14 @@ final class ClusterService implements Cluster {
     }
     // Each shard's leader hands over to the layout's choice, so any other change would be undone.
     var _ =
-        sharding.controller.edit(
-            draft -> {
-              Layout.Shard current = draft.shards.get(shard);
-              if (current == null) {
-                throw new UsageException("there is no shard " + shard);
-              }
-              requireSuccessor(successor, current);
-              draft.put(current.withLeader(successor.id()));
-            });
+        sharding.controller.edit(draft -> {
+          Layout.Shard current = draft.shards.get(shard);
+          if (current == null) {
+            throw new UsageException("there is no shard " + shard);
+          }
+          requireSuccessor(successor, current);
+          draft.put(current.withLeader(successor.id()));
+        });
     if (!Waits.until(
         network.limits().stretch(PATIENCE),
         () ->
@@ -287,15 +286,13 @@ final class ClusterService implements Cluster {
 
   private Member find(String node) {
     return peers.members().stream()
-        .filter(
-            member ->
-                Addresses.fromRedis(node).equals(member.address().toString())
-                    || node.matches("(" + member.name() + "){1,5}"))
+        .filter(member ->
+            Addresses.fromRedis(node).equals(member.address().toString())
+                || node.matches("(" + member.name() + "){1,5}"))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new UsageException(
-                    "no member has the id or address '" + node + "'; see 'varve cluster status'"));
+        .orElseThrow(() ->
+            new UsageException(
+                "no member has the id or address '" + node + "'; see 'varve cluster status'"));
   }
 
   private boolean hasOtherCopies() {
@@ -306,13 +303,9 @@ final class ClusterService implements Cluster {
     return voters.entrySet().stream()
         .filter(
             shard -> shard.getKey() != 0 && shard.getValue().stream().anyMatch(ReplicaStatus::self))
-        .allMatch(
-            shard ->
-                2
-                        * shard.getValue().stream()
-                            .filter(each -> !each.self() && each.isOnline())
-                            .count()
-                    > shard.getValue().size());
+        .allMatch(shard ->
+            2 * shard.getValue().stream().filter(each -> !each.self() && each.isOnline()).count()
+                > shard.getValue().size());
   }
 
   @Override

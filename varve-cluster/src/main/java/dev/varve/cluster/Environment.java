@@ -3,7 +3,7 @@ package dev.varve.cluster;
 import dev.varve.cluster.net.Address;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OsFileSystem;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 

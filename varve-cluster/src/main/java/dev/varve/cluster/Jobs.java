@@ -8,7 +8,7 @@ import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VarveException;
-import dev.varve.server.partition.Request;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.reply.Packet;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,13 +93,12 @@ final class Jobs implements AutoCloseable {
     return job.response
         .copy()
         .completeOnTimeout(new byte[] {RUNNING}, 1, TimeUnit.SECONDS)
-        .thenApply(
-            response -> {
-              if (response[0] != RUNNING) {
-                jobs.remove(id);
-              }
-              return response;
-            });
+        .thenApply(response -> {
+          if (response[0] != RUNNING) {
+            jobs.remove(id);
+          }
+          return response;
+        });
   }
 
   private Job start(Worker<byte[], byte[]> worker, byte[] request) {
@@ -110,15 +109,14 @@ final class Jobs implements AutoCloseable {
             throw new CancellationException("the node is stopping, or the caller has given up");
           }
         };
-    threads.execute(
-        () -> {
-          try {
-            job.response.complete(
-                new Packet().code(DONE).bytes(worker.run(request, cancellation)).toBytes());
-          } catch (RuntimeException | Error e) {
-            job.response.complete(new Packet().code(FAILED).text(explain(e)).toBytes());
-          }
-        });
+    threads.execute(() -> {
+      try {
+        job.response.complete(
+            new Packet().code(DONE).bytes(worker.run(request, cancellation)).toBytes());
+      } catch (RuntimeException | Error e) {
+        job.response.complete(new Packet().code(FAILED).text(explain(e)).toBytes());
+      }
+    });
     return job;
   }
 

@@ -10,7 +10,7 @@ import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.kv.UsageException;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -92,13 +92,11 @@ final class Membership {
             .toList();
     List<Member> moved =
         reporting.stream()
-            .flatMap(
-                node ->
-                    find(node.id())
-                        .filter(
-                            known -> !known.isRemoved() && !known.equals(node.with(known.goal())))
-                        .map(known -> node.with(known.goal()))
-                        .stream())
+            .flatMap(node ->
+                find(node.id())
+                    .filter(known -> !known.isRemoved() && !known.equals(node.with(known.goal())))
+                    .map(known -> node.with(known.goal()))
+                    .stream())
             .toList();
     if (moved.isEmpty()) {
       reporting.stream()
@@ -106,11 +104,9 @@ final class Membership {
           .findFirst()
           .ifPresent(node -> admit(term, node));
     } else {
-      moved.forEach(
-          node ->
-              LOG.log(
-                  System.Logger.Level.INFO,
-                  "Node " + node.name() + " is now at " + node.address()));
+      moved.forEach(node ->
+          LOG.log(
+              System.Logger.Level.INFO, "Node " + node.name() + " is now at " + node.address()));
       update = replica.propose(term, moved.stream().map(node -> ShardStore.save(node)).toList());
     }
   }
@@ -149,11 +145,10 @@ final class Membership {
     }
     boolean anyone = leaves;
     staying.stream()
-        .filter(
-            seat ->
-                seat.id() != replica.self().id()
-                    && voters.contains(seat.id())
-                    && (anyone || seat.node() == shard.leader()))
+        .filter(seat ->
+            seat.id() != replica.self().id()
+                && voters.contains(seat.id())
+                && (anyone || seat.node() == shard.leader()))
         .sorted(Comparator.comparing(seat -> seat.node() != shard.leader()))
         .flatMap(seat -> find(seat.id()).stream())
         .filter(member -> !member.isRemoved() && peers.isOnline(shard.id(), member))
@@ -189,12 +184,11 @@ final class Membership {
   List<Member> successors() {
     Configuration configuration = replica.configuration();
     return replica.data().members().stream()
-        .filter(
-            member ->
-                member.id() != replica.self().id()
-                    && !member.isRemoved()
-                    && configuration.contains(member.peerId())
-                    && peers.isStaying(member))
+        .filter(member ->
+            member.id() != replica.self().id()
+                && !member.isRemoved()
+                && configuration.contains(member.peerId())
+                && peers.isStaying(member))
         .sorted(
             Comparator.comparing((Member member) -> !peers.isOnline(replica.shard(), member))
                 .thenComparing(peers::isDiskLow))
@@ -274,11 +268,10 @@ final class Membership {
     Configuration rest = replica.configuration();
     rest.removePeer(leaving.peerId());
     return replica.data().members().stream()
-            .filter(
-                member ->
-                    !member.isRemoved()
-                        && rest.contains(member.peerId())
-                        && peers.replica(replica.shard(), member).isPresent())
+            .filter(member ->
+                !member.isRemoved()
+                    && rest.contains(member.peerId())
+                    && peers.replica(replica.shard(), member).isPresent())
             .count()
         > rest.size() / 2;
   }

@@ -8,7 +8,7 @@ import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import dev.varve.server.partition.Image;
+import dev.varve.server.redis.partition.Image;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +64,10 @@ record Merger(Disk disk, NodeDirectory directory, RaftStore raft) {
           merged -> {
             Image target = new Image(merged, 0);
             target.clear();
-            images.forEach(
-                (id, image) -> {
-                  image.resolve(images);
-                  target.addAll(image, Layout.slotsOf(layout.slots(), id));
-                });
+            images.forEach((id, image) -> {
+              image.resolve(images);
+              target.addAll(image, Layout.slotsOf(layout.slots(), id));
+            });
             return use.apply(merged);
           });
     } finally {

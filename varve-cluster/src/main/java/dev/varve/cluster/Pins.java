@@ -10,7 +10,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
-import dev.varve.server.partition.Image;
+import dev.varve.server.redis.partition.Image;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -118,11 +118,10 @@ final class Pins {
 
   /// Releases the pins of cuts that have failed.
   void tick() {
-    held.forEach(
-        (pin, pinned) -> {
-          if (jobs.hasExpired(pinned.since)) {
-            release(held.remove(pin));
-          }
-        });
+    held.forEach((pin, pinned) -> {
+      if (jobs.hasExpired(pinned.since)) {
+        release(held.remove(pin));
+      }
+    });
   }
 }

@@ -3,7 +3,7 @@ package dev.varve.cluster;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Quota;
 import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.partition.Partition;
+import dev.varve.server.redis.partition.Partition;
 import dev.varve.server.reply.Packet;
 import java.util.List;
 import java.util.Objects;

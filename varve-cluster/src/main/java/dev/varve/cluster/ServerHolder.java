@@ -2,9 +2,9 @@ package dev.varve.cluster;
 
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
-import dev.varve.server.partition.Image;
-import dev.varve.server.partition.Request;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.cluster.Request;
+import dev.varve.server.redis.partition.Image;
+import dev.varve.server.writepath.Committer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -15,7 +15,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.SlotFilter;
-import dev.varve.server.partition.Image;
+import dev.varve.server.redis.partition.Image;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

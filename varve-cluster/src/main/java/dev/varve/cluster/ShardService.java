@@ -14,13 +14,13 @@ import dev.varve.cluster.task.Threads;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.cluster.Sharding;
-import dev.varve.server.partition.Request;
+import dev.varve.server.redis.transaction.WholeShards;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.sql.ShardedTables;
-import dev.varve.server.transaction.WholeShards;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -193,10 +193,9 @@ final class ShardService implements Sharding {
         .peers()
         .remoteLeader(shard)
         .map(leader -> network.call(leader.peerAddress(), lane(request), REQUEST, request, TIMEOUT))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedFuture(
-                    new NotCommittedException("shard " + shard + " has no leader")));
+        .orElseGet(() ->
+            CompletableFuture.failedFuture(
+                new NotCommittedException("shard " + shard + " has no leader")));
   }
 
   /// A participant gives a transaction up if its heartbeats wait behind its data.

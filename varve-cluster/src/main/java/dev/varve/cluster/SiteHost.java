@@ -10,7 +10,7 @@ import dev.varve.cluster.site.Shard;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.task.Tasks;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -106,27 +106,25 @@ record SiteHost(Status status, ShardService sharding, Network network, Tasks tas
   @Override
   public void adoptLayout(Layout other) {
     var _ =
-        sharding.controller.edit(
-            draft -> {
-              draft.replicas = other.replicas();
-              draft.bytesPerSecond = other.bytesPerSecond();
-              draft.nextShard = Math.max(draft.nextShard, other.nextShard());
-              // The shards reject migration attempts with ids that they have already seen.
-              draft.nextId = Math.max(draft.nextId, other.nextId());
-              draft.shards.keySet().retainAll(ids(other));
-              create(draft, ids(other));
-              draft.shards.replaceAll(
-                  (id, own) ->
-                      new Layout.Shard(
-                          id,
-                          own.founder(),
-                          own.leader(),
-                          other.shard(id).orElseThrow().draining(),
-                          own.seats()));
-              draft.slots.clear();
-              draft.slots.addAll(other.slots());
-              draft.migrations.clear();
-              draft.migrations.addAll(other.migrations());
-            });
+        sharding.controller.edit(draft -> {
+          draft.replicas = other.replicas();
+          draft.bytesPerSecond = other.bytesPerSecond();
+          draft.nextShard = Math.max(draft.nextShard, other.nextShard());
+          // The shards reject migration attempts with ids that they have already seen.
+          draft.nextId = Math.max(draft.nextId, other.nextId());
+          draft.shards.keySet().retainAll(ids(other));
+          create(draft, ids(other));
+          draft.shards.replaceAll((id, own) ->
+              new Layout.Shard(
+                  id,
+                  own.founder(),
+                  own.leader(),
+                  other.shard(id).orElseThrow().draining(),
+                  own.seats()));
+          draft.slots.clear();
+          draft.slots.addAll(other.slots());
+          draft.migrations.clear();
+          draft.migrations.addAll(other.migrations());
+        });
   }
 }

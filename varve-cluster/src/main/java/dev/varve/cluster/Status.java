@@ -6,7 +6,7 @@ import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
-import dev.varve.server.partition.Partition;
+import dev.varve.server.redis.partition.Partition;
 import dev.varve.sql.storage.remote.SlotMap;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -141,11 +141,8 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
     return shard.seats().stream()
         .filter(seat -> seat.leaving() || !voters(shard.id()).contains(seat.id()))
         .min(Comparator.comparing(Layout.Seat::leaving))
-        .map(
-            seat ->
-                "its replica on "
-                    + name(seat.node())
-                    + (seat.leaving() ? " to leave" : " to catch up"))
+        .map(seat ->
+            "its replica on " + name(seat.node()) + (seat.leaving() ? " to leave" : " to catch up"))
         .or(() -> led ? Optional.empty() : Optional.of(name(shard.leader()) + " to lead it"));
   }
 

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.client.RemoteSql;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RemoteSql;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.SqlException;
 import java.io.StringReader;

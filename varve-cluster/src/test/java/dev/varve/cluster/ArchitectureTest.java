@@ -85,8 +85,8 @@ final class ArchitectureTest {
                     ROOT + ".balance",
                     ROOT + ".control",
                     ROOT + ".site",
-                    "dev.varve.server.partition",
-                    "dev.varve.server.transaction"));
+                    "dev.varve.server.redis.partition",
+                    "dev.varve.server.redis.transaction"));
   }
 
   /// With two cores that pool has one thread, which the application or a plugin may occupy.

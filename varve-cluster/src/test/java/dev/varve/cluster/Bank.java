@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.varve.cluster;
 
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.cluster.group.Tuning;
 import dev.varve.kv.ByteSize;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;

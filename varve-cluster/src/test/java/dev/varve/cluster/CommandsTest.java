@@ -14,7 +14,7 @@ import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.net.Network;
 import dev.varve.kv.Store;
 import dev.varve.kv.VarveException;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -116,19 +116,14 @@ final class CommandsTest {
     List<String> keys = IntStream.range(0, 200).mapToObj(key -> "t" + key).toList();
     call(learner, "READONLY");
     CompletableFuture<?> writes =
-        CompletableFuture.runAsync(
-            () ->
-                IntStream.range(0, 100)
-                    .forEach(
-                        value ->
-                            assertEquals(
-                                "OK",
-                                call(
-                                    leader,
-                                    "MSET "
-                                        + String.join(" " + value + " ", keys)
-                                        + " "
-                                        + value))));
+        CompletableFuture.runAsync(() ->
+            IntStream.range(0, 100)
+                .forEach(value ->
+                    assertEquals(
+                        "OK",
+                        call(
+                            leader,
+                            "MSET " + String.join(" " + value + " ", keys) + " " + value))));
     while (!writes.isDone()) {
       if (learner.call(("MGET " + String.join(" ", keys)).split(" ", -1))
           instanceof Reply.Array values) {

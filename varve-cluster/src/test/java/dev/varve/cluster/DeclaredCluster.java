@@ -3,10 +3,10 @@ package dev.varve.cluster;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.storage.Disk;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.Addresses;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.redis.client.RespClient;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,11 +92,8 @@ final class DeclaredCluster implements AutoCloseable {
   void stop(int... nodes) {
     IntStream.of(nodes).forEach(cancelled::add);
     IntStream.of(nodes)
-        .mapToObj(
-            node ->
-                started
-                    .remove(node)
-                    .thenAcceptAsync(ClusterNode::close, Thread.ofPlatform()::start))
+        .mapToObj(node ->
+            started.remove(node).thenAcceptAsync(ClusterNode::close, Thread.ofPlatform()::start))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -117,14 +114,13 @@ final class DeclaredCluster implements AutoCloseable {
             nodes.stream().map(node -> node.failure() + " " + node.replicas()).toList().toString(),
         () ->
             nodes.stream()
-                .allMatch(
-                    node ->
-                        Nodes.isHealthy(node.replicas(), places.size())
-                            && !node.layout().balancing()
-                            && node.layout().nodes().stream()
-                                .map(LayoutStatus.Node::address)
-                                .collect(Collectors.toSet())
-                                .equals(listed)));
+                .allMatch(node ->
+                    Nodes.isHealthy(node.replicas(), places.size())
+                        && !node.layout().balancing()
+                        && node.layout().nodes().stream()
+                            .map(LayoutStatus.Node::address)
+                            .collect(Collectors.toSet())
+                            .equals(listed)));
   }
 
   /// Returns the node that leads a shard as `viewer` sees it, or -1.

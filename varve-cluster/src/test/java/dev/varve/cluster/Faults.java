@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.storage.Disk;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -239,13 +239,12 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
     }
     int port = cluster.port(pick(others(victim)));
     CompletableFuture<?> removal =
-        CompletableFuture.runAsync(
-            () ->
-                Nodes.await(
-                    () -> "the node is not removed",
-                    () ->
-                        Nodes.call(port, "CLUSTER", "FORGET", cluster.address(victim))
-                            .matches("OK|-ERR no member.*")));
+        CompletableFuture.runAsync(() ->
+            Nodes.await(
+                () -> "the node is not removed",
+                () ->
+                    Nodes.call(port, "CLUSTER", "FORGET", cluster.address(victim))
+                        .matches("OK|-ERR no member.*")));
     interrupt(leader);
     removal.join();
     cluster.awaitExit(victim);

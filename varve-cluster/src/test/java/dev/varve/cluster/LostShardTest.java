@@ -11,9 +11,9 @@ import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.client.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,10 +55,9 @@ final class LostShardTest {
 
   private List<Integer> nodesOf(int shard, int nodes) {
     return IntStream.range(0, nodes)
-        .filter(
-            node ->
-                cluster.node(node).replicas().stream()
-                    .anyMatch(each -> each.self() && each.shard() == shard))
+        .filter(node ->
+            cluster.node(node).replicas().stream()
+                .anyMatch(each -> each.self() && each.shard() == shard))
         .boxed()
         .toList();
   }
@@ -68,14 +67,12 @@ final class LostShardTest {
     List<LayoutStatus.Range> slots = cluster.node(0).layout().slots();
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> "key" + i)
-        .filter(
-            key ->
-                slots.stream()
-                    .anyMatch(
-                        range ->
-                            range.shard() == shard
-                                && range.first() <= slot(key)
-                                && slot(key) <= range.last()))
+        .filter(key ->
+            slots.stream()
+                .anyMatch(range ->
+                    range.shard() == shard
+                        && range.first() <= slot(key)
+                        && slot(key) <= range.last()))
         .skip(n)
         .findFirst()
         .orElseThrow();
@@ -92,11 +89,10 @@ final class LostShardTest {
         () -> key + " has not moved",
         () ->
             cluster.node(0).layout().slots().stream()
-                .anyMatch(
-                    range ->
-                        range.shard() == shard
-                            && range.first() <= slot(key)
-                            && slot(key) <= range.last()));
+                .anyMatch(range ->
+                    range.shard() == shard
+                        && range.first() <= slot(key)
+                        && slot(key) <= range.last()));
     cluster.awaitBalanced();
   }
 
@@ -133,10 +129,8 @@ final class LostShardTest {
     refusal = recover(0, lost + " ACCEPT-DATA-LOSS nightly");
     assertTrue(refusal.contains("is missing"), refusal);
     Disk.list(cluster.backups(2).resolve("nightly")).stream()
-        .forEach(
-            file ->
-                Disk.rename(
-                    file, cluster.backups(1).resolve("nightly").resolve(file.getFileName())));
+        .forEach(file ->
+            Disk.rename(file, cluster.backups(1).resolve("nightly").resolve(file.getFileName())));
     String report = recover(0, lost + " ACCEPT-DATA-LOSS nightly");
     assertTrue(report.startsWith("[restored shard"), report);
 
@@ -247,10 +241,9 @@ final class LostShardTest {
     int other =
         IntStream.rangeClosed(1, 5)
             .filter(shard -> !nodesOf(shard, 5).containsAll(gone))
-            .filter(
-                shard ->
-                    cluster.node(0).replicas().stream()
-                        .anyMatch(each -> each.self() && each.isLeader() && each.shard() == shard))
+            .filter(shard ->
+                cluster.node(0).replicas().stream()
+                    .anyMatch(each -> each.self() && each.isLeader() && each.shard() == shard))
             .findFirst()
             .orElseThrow();
     String here = key(lost, 0);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Quota;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -188,16 +188,14 @@ final class NodeQuotaTest {
       // Their rejected writes must not fail the migration's.
       try (ExecutorService clients = Executors.newCachedThreadPool()) {
         IntStream.range(0, 8)
-            .forEach(
-                _ ->
-                    clients.execute(
-                        () -> {
-                          try (RespClient client = Nodes.connect(cluster.port(0))) {
-                            while (!clients.isShutdown()) {
-                              var _ = client.call("SET", "{b}other", "value");
-                            }
-                          }
-                        }));
+            .forEach(_ ->
+                clients.execute(() -> {
+                  try (RespClient client = Nodes.connect(cluster.port(0))) {
+                    while (!clients.isShutdown()) {
+                      var _ = client.call("SET", "{b}other", "value");
+                    }
+                  }
+                }));
         assertEquals("OK", cluster.call(0, "CLUSTER MIGRATE 0 16383 2"));
         cluster.awaitBalanced();
       }

@@ -14,10 +14,10 @@ import dev.varve.cluster.storage.Snapshots;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.StoreOptions;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -102,9 +102,8 @@ final class OperationFaultsTest {
           () -> cluster.node(1).replicas().toString(),
           () ->
               cluster.node(1).replicas().stream()
-                  .allMatch(
-                      each ->
-                          each.self() ? each.isLeader() : each.problem().contains("disk space")));
+                  .allMatch(each ->
+                      each.self() ? each.isLeader() : each.problem().contains("disk space")));
       assertEquals("OK", cluster.call(1, "MSET a 1 b 2"));
       assertEquals("503 the node is low on disk space", readiness(cluster, 0));
       Nodes.await(

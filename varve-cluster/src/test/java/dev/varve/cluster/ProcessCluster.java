@@ -8,10 +8,10 @@ import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.kv.StoreIoException;
-import dev.varve.server.client.RemoteCluster;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.client.RemoteCluster;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -299,15 +299,14 @@ final class ProcessCluster implements AutoCloseable {
         () -> "not healthy: " + members.stream().map(this::view).toList(),
         () ->
             members.stream()
-                    .anyMatch(
-                        node -> {
-                          leader.set(node);
-                          List<ReplicaStatus> view = view(node);
-                          return Nodes.isHealthy(view, members.size())
-                              && view.stream()
-                                  .anyMatch(
-                                      each -> each.shard() == 0 && each.self() && each.isLeader());
-                        })
+                    .anyMatch(node -> {
+                      leader.set(node);
+                      List<ReplicaStatus> view = view(node);
+                      return Nodes.isHealthy(view, members.size())
+                          && view.stream()
+                              .anyMatch(
+                                  each -> each.shard() == 0 && each.self() && each.isLeader());
+                    })
                 && members.stream().allMatch(node -> Nodes.isHealthy(view(node), members.size())));
     return leader.get();
   }

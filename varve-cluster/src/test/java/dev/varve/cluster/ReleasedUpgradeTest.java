@@ -2,8 +2,8 @@ package dev.varve.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.server.client.RemoteCluster;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.redis.client.RemoteCluster;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.varve.cluster;
 
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -11,10 +11,10 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -128,11 +128,10 @@ final class ShardsTest {
       "PING"
     };
     return Stream.of(commands[random.nextInt(commands.length)].split(" ", -1))
-        .map(
-            word ->
-                word.matches("K[a-z]")
-                    ? key.get() + word.charAt(1)
-                    : word.equals("V") ? item.get() : word)
+        .map(word ->
+            word.matches("K[a-z]")
+                ? key.get() + word.charAt(1)
+                : word.equals("V") ? item.get() : word)
         .collect(Collectors.joining(" "));
   }
 
@@ -558,10 +557,9 @@ final class ShardsTest {
     long before = shardCommands(client.at(port));
     int total =
         IntStream.range(0, 6)
-            .mapToObj(
-                seed ->
-                    CompletableFuture.supplyAsync(
-                        () -> countInPipelines(port, keys, seed), Thread.ofVirtual()::start))
+            .mapToObj(seed ->
+                CompletableFuture.supplyAsync(
+                    () -> countInPipelines(port, keys, seed), Thread.ofVirtual()::start))
             .toList()
             .stream()
             .mapToInt(CompletableFuture::join)

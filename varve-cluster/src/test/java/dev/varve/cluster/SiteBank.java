@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -47,17 +47,16 @@ final class SiteBank implements AutoCloseable {
   private Thread repeat(Runnable step) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              while (!closed) {
-                try {
-                  step.run();
-                } catch (UncheckedIOException expected) {
-                  // The node is restarting.
-                }
-                Waits.pause(Duration.ofMillis(10));
-              }
-            });
+        .start(() -> {
+          while (!closed) {
+            try {
+              step.run();
+            } catch (UncheckedIOException expected) {
+              // The node is restarting.
+            }
+            Waits.pause(Duration.ofMillis(10));
+          }
+        });
   }
 
   private void transfer() {
@@ -133,9 +132,8 @@ final class SiteBank implements AutoCloseable {
   void assertKept(TestSite site, long time) {
     assertEquals(0, total(balances(site)));
     List<String> receipts = items(site.call("SMEMBERS receipts"));
-    acknowledged.forEach(
-        (number, at) ->
-            assertTrue(at >= time || receipts.contains("" + number), "lost transfer " + number));
+    acknowledged.forEach((number, at) ->
+        assertTrue(at >= time || receipts.contains("" + number), "lost transfer " + number));
   }
 
   /// Forgets the transfers that a failover to `site` has lost.

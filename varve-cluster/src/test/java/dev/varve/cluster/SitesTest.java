@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.net.ClusterKey;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.SiteStatus;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -222,10 +222,9 @@ final class SitesTest {
     west.catchUp();
     west.diskLow = true;
     AtomicInteger version = new AtomicInteger();
-    west.await(
-        status ->
-            east.call("SET version " + version.incrementAndGet()).equals("OK")
-                && status.problem().contains("disk space"));
+    west.await(status ->
+        east.call("SET version " + version.incrementAndGet()).equals("OK")
+            && status.problem().contains("disk space"));
     assertNotEquals("" + version, west.call("GET version"));
     west.diskLow = false;
     west.catchUp();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
-import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.redis.client.RemoteCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

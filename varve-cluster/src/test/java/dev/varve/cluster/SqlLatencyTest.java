@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.varve.cluster.group.Tuning;
 import dev.varve.server.config.ServerConfig;
-import dev.varve.server.shard.ClientLatency;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.ClientLatency;
+import dev.varve.server.writepath.Committer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -3,8 +3,8 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.sql.type.HashSlots;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

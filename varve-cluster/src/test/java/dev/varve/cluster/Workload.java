@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.cluster.Linearizability.Operation;
 import dev.varve.cluster.group.Waits;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -111,15 +111,14 @@ final class Workload implements AutoCloseable {
         () -> "no write succeeds on " + nodes,
         () ->
             nodes.stream()
-                .anyMatch(
-                    node -> {
-                      try (RespClient client =
-                          Nodes.connect(cluster.port(node)).timeout(Duration.ofSeconds(3))) {
-                        return !send(client, key, true).get().startsWith("-");
-                      } catch (UncheckedIOException e) {
-                        return false;
-                      }
-                    }));
+                .anyMatch(node -> {
+                  try (RespClient client =
+                      Nodes.connect(cluster.port(node)).timeout(Duration.ofSeconds(3))) {
+                    return !send(client, key, true).get().startsWith("-");
+                  } catch (UncheckedIOException e) {
+                    return false;
+                  }
+                }));
   }
 
   /// Returns the violations. No operation may be running.

@@ -22,7 +22,7 @@ final class ArchitectureTest {
   /// A package may use only those before it.
   private static final List<String> ORDER =
       Stream.of(
-              ".arrow .config .tuning .socket .flow .shard .reply .json .datatype .command .cluster .stats .command.dump .command.data .script .wire .migration .partition .transaction .client .auth .maintenance .forward .admin .sql .session .command.cluster .command.server .resp .pg .influx .http "
+              ".config .tuning .socket .flow .writepath .reply .datatype.json .datatype .command .cluster .stats .auth .maintenance .forward .admin .sql .redis.dump .redis.data .redis.script .redis.wire .redis.migration .redis.tables .redis.partition .redis.transaction .redis.client .redis.session .redis.cluster .redis.admin .redis.resp .pg.arrow .pg .http.influx .http "
                   .split(" ", -1))
           .map(ROOT::concat)
           .toList();

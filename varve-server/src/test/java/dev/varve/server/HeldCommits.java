@@ -2,8 +2,8 @@ package dev.varve.server;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.LocalCommitter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.command.Args;
-import dev.varve.server.session.LocalSession;
+import dev.varve.server.redis.session.LocalSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.server.command.Args;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -111,15 +111,13 @@ final class LargeRepliesTest {
     fill(client, "SADD b $", 500);
     client.call("SADD b x", "SADD c x y");
     Map.of("SUNION c b none a", 1002, "SINTER a b", 500, "SDIFF a b c", 500)
-        .forEach(
-            (read, size) -> {
-              client.send(read);
-              List<Reply> items = ((Reply.Array) client.resp.read()).items();
-              assertEquals(size, items.size(), read);
-              assertEquals(
-                  size, new HashSet<>(items.stream().map(TestClient::show).toList()).size());
-              assertTrue(client.call("MULTI", read, "EXEC").contains("-OOM"), read);
-            });
+        .forEach((read, size) -> {
+          client.send(read);
+          List<Reply> items = ((Reply.Array) client.resp.read()).items();
+          assertEquals(size, items.size(), read);
+          assertEquals(size, new HashSet<>(items.stream().map(TestClient::show).toList()).size());
+          assertTrue(client.call("MULTI", read, "EXEC").contains("-OOM"), read);
+        });
   }
 
   @Test
@@ -145,10 +143,9 @@ final class LargeRepliesTest {
     fill(client, "RPUSH k $", COUNT);
     CompletableFuture<Boolean> outcome = commits.holdNext(other, "RPUSH k lost");
     client.send("LRANGE k 0 -1");
-    TestServer.await(
-        () ->
-            server.service().stats().commands().stream()
-                .anyMatch(each -> each.name().equals("lrange") && each.calls() == 1));
+    TestServer.await(() ->
+        server.service().stats().commands().stream()
+            .anyMatch(each -> each.name().equals("lrange") && each.calls() == 1));
     outcome.completeExceptionally(new NotCommittedException("the leader changed"));
     assertTrue(client.read().startsWith("-TRYAGAIN"));
     client.expect("LLEN k", "" + COUNT);
@@ -184,7 +181,7 @@ final class LargeRepliesTest {
   @Tag("slow")
   void disconnection_for_a_limit_is_logged() {
     Queue<String> lines = new ConcurrentLinkedQueue<>();
-    Logger log = Logger.getLogger("dev.varve.server.session.Disconnections");
+    Logger log = Logger.getLogger("dev.varve.server.redis.session.Disconnections");
     Handler handler =
         new Handler() {
           @Override

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.session.Shards;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.LocalCommitter;
-import dev.varve.server.shard.Shard;
+import dev.varve.server.redis.session.Shards;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.LocalCommitter;
+import dev.varve.server.writepath.Shard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -233,17 +233,15 @@ class ParallelReadTest {
               },
               Thread.ofPlatform()::start);
       try {
-        TestServer.await(
-            () -> {
-              for (int i = 0; i < 1000; i++) {
-                int atLeast = acknowledged.get();
-                String[] values =
-                    reader.call("mget a b").replaceAll("[\\[\\]]", "").split(", ", -1);
-                assertEquals(values[0], values[1]);
-                assertTrue(Integer.parseInt(values[0]) >= atLeast);
-              }
-              return reader.call("info stats").matches("(?s).*parallel_reads:\\d{3}.*");
-            });
+        TestServer.await(() -> {
+          for (int i = 0; i < 1000; i++) {
+            int atLeast = acknowledged.get();
+            String[] values = reader.call("mget a b").replaceAll("[\\[\\]]", "").split(", ", -1);
+            assertEquals(values[0], values[1]);
+            assertTrue(Integer.parseInt(values[0]) >= atLeast);
+          }
+          return reader.call("info stats").matches("(?s).*parallel_reads:\\d{3}.*");
+        });
       } finally {
         stopped.set(true);
         writes.join();

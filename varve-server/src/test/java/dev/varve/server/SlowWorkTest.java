@@ -9,8 +9,8 @@ import dev.varve.kv.Change;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.LocalCommitter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -36,10 +36,9 @@ class SlowWorkTest {
     try (TestServer server = serve()) {
       TestClient client = server.connect();
       // A periodic task can take a request to the evaluator's own thread.
-      TestServer.await(
-          () ->
-              client.call("set k v").equals("OK")
-                  && committers.stream().anyMatch(name -> name.startsWith("varve-resp")));
+      TestServer.await(() ->
+          client.call("set k v").equals("OK")
+              && committers.stream().anyMatch(name -> name.startsWith("varve-resp")));
     }
   }
 

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
+import dev.varve.server.redis.wire.InlineWords;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.wire.InlineWords;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

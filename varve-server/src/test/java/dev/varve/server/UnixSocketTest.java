@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.socket.UnixSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.group.Waits;
 import dev.varve.cluster.storage.Disk;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.sql.type.HashSlots;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -303,12 +303,11 @@ final class MigrationBenchmark {
     Pattern.compile("\\[(\\d+), (\\d+), \\[[\\d.]+, (\\d+)")
         .matcher(Nodes.text(connections.at(port).call("CLUSTER", "SLOTS")))
         .results()
-        .forEach(
-            range ->
-                Arrays.fill(
-                    ports,
-                    Integer.parseInt(range.group(1)),
-                    Integer.parseInt(range.group(2)) + 1,
-                    Integer.parseInt(range.group(3))));
+        .forEach(range ->
+            Arrays.fill(
+                ports,
+                Integer.parseInt(range.group(1)),
+                Integer.parseInt(range.group(2)) + 1,
+                Integer.parseInt(range.group(3))));
   }
 }

@@ -3,7 +3,7 @@ package dev.varve.cluster;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.varve.cluster.storage.Disk;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Files;

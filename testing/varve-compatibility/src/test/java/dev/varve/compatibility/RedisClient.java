@@ -3,8 +3,8 @@ package dev.varve.compatibility;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -50,12 +50,11 @@ final class RedisClient implements AutoCloseable {
   private static String expand(String word) {
     return ESCAPE
         .matcher(word)
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(
-                    match.group(3) == null
-                        ? match.group(2).repeat(Integer.parseInt(match.group(1)))
-                        : Character.toString(HexFormat.fromHexDigits(match.group(3)))));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(
+                match.group(3) == null
+                    ? match.group(2).repeat(Integer.parseInt(match.group(1)))
+                    : Character.toString(HexFormat.fromHexDigits(match.group(3)))));
   }
 
   /// Returns a reply as one line. Of an error it keeps the code, since wording may change.
@@ -87,18 +86,17 @@ final class RedisClient implements AutoCloseable {
 
   Reply call(String... words) throws Exception {
     AtomicReference<Reply> reply = new AtomicReference<>();
-    Waits.untilNo(
-        () -> {
-          while (reply.updateAndGet(_ -> callAt(port, words)) instanceof Reply.Failure(String text)
-              && text.matches("(MOVED|TRYAGAIN|CLUSTERDOWN|LOADING) .*")) {
-            int next = text.startsWith("MOVED") ? Integer.parseInt(text.split(":", 2)[1]) : port;
-            if (next == port) {
-              return text;
-            }
-            port = next;
-          }
-          return null;
-        });
+    Waits.untilNo(() -> {
+      while (reply.updateAndGet(_ -> callAt(port, words)) instanceof Reply.Failure(String text)
+          && text.matches("(MOVED|TRYAGAIN|CLUSTERDOWN|LOADING) .*")) {
+        int next = text.startsWith("MOVED") ? Integer.parseInt(text.split(":", 2)[1]) : port;
+        if (next == port) {
+          return text;
+        }
+        port = next;
+      }
+      return null;
+    });
     if (words[0].equals("SELECT")) {
       database = words[1];
       selected.put(port, database);

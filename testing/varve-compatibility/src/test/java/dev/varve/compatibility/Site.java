@@ -8,12 +8,12 @@ import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.ClusterKey;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.VarveException;
-import dev.varve.server.client.RemoteCluster;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.redis.client.RemoteCluster;
+import dev.varve.server.redis.client.RespClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -93,43 +93,41 @@ final class Site implements Deployment, AutoCloseable {
 
   /// Sends an administrative request to one node after another, until one accepts it.
   void admin(Consumer<RemoteCluster> request) throws Exception {
-    Waits.untilNo(
-        () -> {
-          List<Exception> refusals = new ArrayList<>();
-          for (int port : ports()) {
-            RespClient client = RespClient.connect(host(), port).timeout(Waits.LIMIT);
-            try (RemoteCluster admin = new RemoteCluster(client, "default", PASSWORD)) {
-              request.accept(admin);
-              return null;
-            } catch (VarveException e) {
-              refusals.add(e);
-            }
-          }
-          return refusals;
-        });
+    Waits.untilNo(() -> {
+      List<Exception> refusals = new ArrayList<>();
+      for (int port : ports()) {
+        RespClient client = RespClient.connect(host(), port).timeout(Waits.LIMIT);
+        try (RemoteCluster admin = new RemoteCluster(client, "default", PASSWORD)) {
+          request.accept(admin);
+          return null;
+        } catch (VarveException e) {
+          refusals.add(e);
+        }
+      }
+      return refusals;
+    });
   }
 
   /// Waits until every node sees a leader of each shard, current replicas and no pending change.
   void awaitHealthy(int shards) throws Exception {
-    Waits.untilNo(
-        () -> {
-          for (ClusterNode node : nodes) {
-            if (node.failure().isPresent()) {
-              throw new AssertionError("a node has stopped", node.failure().get());
-            }
-            List<ReplicaStatus> replicas = node.replicas();
-            LayoutStatus layout = node.layout();
-            if (replicas.size() != shards * nodes.size()
-                || replicas.stream().filter(ReplicaStatus::isLeader).count() != shards
-                || !replicas.stream().allMatch(Site::isCurrentVoter)
-                || node.pgPort().isEmpty()
-                || layout.balancing()
-                || !layout.migrations().isEmpty()) {
-              return replicas + " " + layout;
-            }
-          }
-          return null;
-        });
+    Waits.untilNo(() -> {
+      for (ClusterNode node : nodes) {
+        if (node.failure().isPresent()) {
+          throw new AssertionError("a node has stopped", node.failure().get());
+        }
+        List<ReplicaStatus> replicas = node.replicas();
+        LayoutStatus layout = node.layout();
+        if (replicas.size() != shards * nodes.size()
+            || replicas.stream().filter(ReplicaStatus::isLeader).count() != shards
+            || !replicas.stream().allMatch(Site::isCurrentVoter)
+            || node.pgPort().isEmpty()
+            || layout.balancing()
+            || !layout.migrations().isEmpty()) {
+          return replicas + " " + layout;
+        }
+      }
+      return null;
+    });
   }
 
   private static boolean isCurrentVoter(ReplicaStatus replica) {
@@ -162,11 +160,10 @@ final class Site implements Deployment, AutoCloseable {
 
   void awaitStatus(Predicate<SiteStatus> condition) throws Exception {
     AtomicReference<SiteStatus> status = new AtomicReference<>();
-    Waits.untilNo(
-        () -> {
-          admin(admin -> status.set(admin.sites().status()));
-          return condition.test(status.get()) ? null : status;
-        });
+    Waits.untilNo(() -> {
+      admin(admin -> status.set(admin.sites().status()));
+      return condition.test(status.get()) ? null : status;
+    });
   }
 
   /// Waits until this standby has every write that its primary has acknowledged.

@@ -5,7 +5,7 @@ import dev.varve.cluster.NodeDirectory;
 import dev.varve.cluster.Refounding;
 import dev.varve.cluster.net.Address;
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.redis.client.RemoteCluster;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -15,7 +15,7 @@ import dev.varve.kv.KeyspaceStats;
 import dev.varve.kv.LsmStats;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RemoteCluster;
+import dev.varve.server.redis.client.RemoteCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.Store;
 import dev.varve.kv.VerifyReport;
-import dev.varve.server.client.RemoteStore;
+import dev.varve.server.redis.client.RemoteStore;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.TableVerifier;

@@ -3,7 +3,7 @@ package dev.varve.cli.load;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Progress;
 import dev.varve.kv.Store;
-import dev.varve.server.client.RemoteImport;
+import dev.varve.server.redis.client.RemoteImport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

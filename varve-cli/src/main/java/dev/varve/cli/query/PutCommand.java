@@ -11,7 +11,7 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.Limits;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RemoteStore;
+import dev.varve.server.redis.client.RemoteStore;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package dev.varve.cli.sql;
 
-import dev.varve.server.arrow.ArrowWriter;
-import dev.varve.server.client.RemoteFiles;
-import dev.varve.server.client.RemoteSql;
+import dev.varve.server.pg.arrow.ArrowWriter;
+import dev.varve.server.redis.client.RemoteFiles;
+import dev.varve.server.redis.client.RemoteSql;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Database;

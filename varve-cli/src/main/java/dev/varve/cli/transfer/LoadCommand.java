@@ -16,7 +16,7 @@ import dev.varve.cli.text.Amounts;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
-import dev.varve.server.client.RemoteStore;
+import dev.varve.server.redis.client.RemoteStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;

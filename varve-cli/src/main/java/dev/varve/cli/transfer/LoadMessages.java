@@ -2,7 +2,7 @@ package dev.varve.cli.transfer;
 
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
-import dev.varve.server.client.RemoteFiles;
+import dev.varve.server.redis.client.RemoteFiles;
 import dev.varve.server.sql.FileLoader;
 
 /// Shows the notes and the progress of a load, whether it runs here or on a server.

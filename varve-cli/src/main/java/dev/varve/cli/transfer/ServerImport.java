@@ -9,10 +9,10 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.server.VarveServer;
-import dev.varve.server.client.RemoteImport;
-import dev.varve.server.client.RemoteStore;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.redis.client.RemoteImport;
+import dev.varve.server.redis.client.RemoteStore;
+import dev.varve.server.redis.client.RespClient;
 import java.io.IOException;
 import java.util.UUID;
 

@@ -13,8 +13,8 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.VarveServer;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.File;
 import java.io.IOException;
@@ -112,34 +112,33 @@ final class ServerCommandsTest {
 
   @Test
   void writes_and_tools_work_on_a_running_store() throws IOException {
-    serve(
-        () -> {
-          for (String line :
-              List.of(
-                  "put -k t a 1 --engine btree",
-                  "put -k u b 2 --json",
-                  "delete -k u b",
-                  "stats",
-                  "stats --json",
-                  "doctor",
-                  "keyspaces",
-                  "verify --deep",
-                  "backup nightly")) {
-            succeeded(remote(line));
-          }
-          assertTrue(succeeded(remote("changes --consumer c")).contains("put\tt\ta\t1"));
-          assertEquals("", succeeded(remote("changes --consumer c")));
-          for (String line :
-              List.of(
-                  "backup ../outside",
-                  "backup " + directory.resolve("outside"),
-                  "drop -k t",
-                  "--user nobody stats")) {
-            assertEquals(2, remote(line).code(), line);
-          }
-          assertTrue(
-              Ran.varve("stats", "--server", "127.0.0.1:" + port).err().contains("VARVE_PASSWORD"));
-        });
+    serve(() -> {
+      for (String line :
+          List.of(
+              "put -k t a 1 --engine btree",
+              "put -k u b 2 --json",
+              "delete -k u b",
+              "stats",
+              "stats --json",
+              "doctor",
+              "keyspaces",
+              "verify --deep",
+              "backup nightly")) {
+        succeeded(remote(line));
+      }
+      assertTrue(succeeded(remote("changes --consumer c")).contains("put\tt\ta\t1"));
+      assertEquals("", succeeded(remote("changes --consumer c")));
+      for (String line :
+          List.of(
+              "backup ../outside",
+              "backup " + directory.resolve("outside"),
+              "drop -k t",
+              "--user nobody stats")) {
+        assertEquals(2, remote(line).code(), line);
+      }
+      assertTrue(
+          Ran.varve("stats", "--server", "127.0.0.1:" + port).err().contains("VARVE_PASSWORD"));
+    });
     assertFalse(Files.exists(directory.resolve("outside")));
     assertEquals(1, Varve.backups(directory.resolve("backups/nightly")).list().size());
     assertEquals("1", succeeded(local("get -k t a")).strip());

@@ -6,11 +6,11 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.task.Tasks;
 import dev.varve.kv.UsageException;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.cluster.Sharding;
-import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,16 +52,15 @@ public final class Controller {
 
   /// Replicates a change of the current layout, and returns the result.
   public Layout update(UnaryOperator<Layout> change) {
-    return updates.holding(
-        () -> {
-          long term = host.leadingTerm();
-          Layout before = layout();
-          Layout after = change.apply(before);
-          if (!after.equals(before)) {
-            host.save(term, after);
-          }
-          return after;
-        });
+    return updates.holding(() -> {
+      long term = host.leadingTerm();
+      Layout before = layout();
+      Layout after = change.apply(before);
+      if (!after.equals(before)) {
+        host.save(term, after);
+      }
+      return after;
+    });
   }
 
   public Layout edit(Consumer<Layout.Draft> change) {
@@ -151,10 +150,9 @@ public final class Controller {
   private boolean hasLostFounder(Layout.Shard shard) {
     return shard.seats().stream()
         .filter(seat -> seat.id() == shard.founder())
-        .noneMatch(
-            seat ->
-                host.members().stream()
-                    .anyMatch(node -> node.id() == seat.node() && state(node) != State.DEAD));
+        .noneMatch(seat ->
+            host.members().stream()
+                .anyMatch(node -> node.id() == seat.node() && state(node) != State.DEAD));
   }
 
   /// A dead node leaves if enough others remain for all replicas.
@@ -165,11 +163,10 @@ public final class Controller {
         >= Math.max(3, draft.replicas)) {
       voters.stream()
           .filter(node -> state(node) == State.DEAD && draft.leaving.add(node.id()))
-          .forEach(
-              node ->
-                  LOG.log(
-                      System.Logger.Level.WARNING,
-                      "Replacing " + node.address() + ", which is unreachable"));
+          .forEach(node ->
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "Replacing " + node.address() + ", which is unreachable"));
     }
   }
 
@@ -185,11 +182,10 @@ public final class Controller {
     Layout layout = layout();
     host.members().stream()
         .filter(node -> layout.leaving().contains(node.id()))
-        .filter(
-            node ->
-                layout.shards().stream()
-                    .flatMap(shard -> shard.seats().stream())
-                    .noneMatch(seat -> seat.node() == node.id()))
+        .filter(node ->
+            layout.shards().stream()
+                .flatMap(shard -> shard.seats().stream())
+                .noneMatch(seat -> seat.node() == node.id()))
         .findFirst()
         .ifPresent(host::remove);
   }
@@ -201,21 +197,20 @@ public final class Controller {
           "a cluster has at most " + SHARDS_MAX + " shards, of " + REPLICAS_MAX + " replicas");
     }
     List<String> lines = new ArrayList<>();
-    update(
-        base -> {
-          if (!base.migrations().isEmpty()) {
-            throw new UsageException("slots are migrating; wait for that to end, or cancel it");
-          }
-          Layout planned = base.edit(draft -> lines.addAll(plan(base, draft, shards, replicas)));
-          for (Member node : host.members()) {
-            if (planned.shards().stream().filter(shard -> shard.nodes().contains(node.id())).count()
-                > SEATS_PER_NODE_MAX) {
-              throw new UsageException(
-                  "a node may have at most " + SEATS_PER_NODE_MAX + " shards; add nodes");
-            }
-          }
-          return dryRun ? base : planned;
-        });
+    update(base -> {
+      if (!base.migrations().isEmpty()) {
+        throw new UsageException("slots are migrating; wait for that to end, or cancel it");
+      }
+      Layout planned = base.edit(draft -> lines.addAll(plan(base, draft, shards, replicas)));
+      for (Member node : host.members()) {
+        if (planned.shards().stream().filter(shard -> shard.nodes().contains(node.id())).count()
+            > SEATS_PER_NODE_MAX) {
+          throw new UsageException(
+              "a node may have at most " + SEATS_PER_NODE_MAX + " shards; add nodes");
+        }
+      }
+      return dryRun ? base : planned;
+    });
     return lines;
   }
 
@@ -237,52 +232,48 @@ public final class Controller {
 
   /// See [Sharding#migrate].
   public void migrate(int firstSlot, int lastSlot, int to) {
-    edit(
-        draft -> {
-          if (layout().shard(to).filter(shard -> !shard.draining()).isEmpty()) {
-            throw new UsageException(
-                "there is no data shard " + to + "; see 'varve cluster status'");
-          }
-          if (draft.migrations.size() >= MIGRATIONS_MAX
-              || draft.migrations.stream()
-                  .anyMatch(each -> each.next() <= lastSlot && each.last() >= firstSlot)) {
-            throw new UsageException("these slots, or too many others, are already migrating");
-          }
-          draft.straysPaused = false;
-          for (LayoutStatus.Range range : draft.slots) {
-            if (range.shard() != to && range.first() <= lastSlot && range.last() >= firstSlot) {
-              draft.queue(
-                  Math.max(firstSlot, range.first()),
-                  Math.min(lastSlot, range.last()),
-                  range.shard(),
-                  to);
-            }
-          }
-        });
+    edit(draft -> {
+      if (layout().shard(to).filter(shard -> !shard.draining()).isEmpty()) {
+        throw new UsageException("there is no data shard " + to + "; see 'varve cluster status'");
+      }
+      if (draft.migrations.size() >= MIGRATIONS_MAX
+          || draft.migrations.stream()
+              .anyMatch(each -> each.next() <= lastSlot && each.last() >= firstSlot)) {
+        throw new UsageException("these slots, or too many others, are already migrating");
+      }
+      draft.straysPaused = false;
+      for (LayoutStatus.Range range : draft.slots) {
+        if (range.shard() != to && range.first() <= lastSlot && range.last() >= firstSlot) {
+          draft.queue(
+              Math.max(firstSlot, range.first()),
+              Math.min(lastSlot, range.last()),
+              range.shard(),
+              to);
+        }
+      }
+    });
   }
 
   /// See [Sharding#cancelMigrations].
   public void cancelMigrations() {
-    edit(
-        draft -> {
-          draft.straysPaused =
-              host.rows().filter(rows -> !Strays.of(layout(), rows).isEmpty()).isPresent();
-          draft.migrations.removeIf(each -> each.stage() == Layout.Stage.QUEUED);
-          draft.migrations.replaceAll(
-              each ->
-                  each.stage() == Layout.Stage.SWITCHING
-                      ? new Layout.Migration(
-                          each.id(),
-                          each.first(),
-                          each.end(),
-                          each.from(),
-                          each.to(),
-                          each.next(),
-                          each.end(),
-                          each.attempt(),
-                          each.stage(),
-                          each.bytes())
-                      : each.at(Layout.Stage.CANCELLING, each.end(), each.attempt()));
-        });
+    edit(draft -> {
+      draft.straysPaused =
+          host.rows().filter(rows -> !Strays.of(layout(), rows).isEmpty()).isPresent();
+      draft.migrations.removeIf(each -> each.stage() == Layout.Stage.QUEUED);
+      draft.migrations.replaceAll(each ->
+          each.stage() == Layout.Stage.SWITCHING
+              ? new Layout.Migration(
+                  each.id(),
+                  each.first(),
+                  each.end(),
+                  each.from(),
+                  each.to(),
+                  each.next(),
+                  each.end(),
+                  each.attempt(),
+                  each.stage(),
+                  each.bytes())
+              : each.at(Layout.Stage.CANCELLING, each.end(), each.attempt()));
+    });
   }
 }

@@ -29,7 +29,7 @@ public interface Host {
   boolean leads();
 
   /// Returns the committer term in which this node leads shard 0, or throws
-  /// [dev.varve.server.shard.NotCommittedException].
+  /// [dev.varve.server.writepath.NotCommittedException].
   long leadingTerm();
 
   /// Replicates a layout that was decided in a term. Blocks until it is applied or the term is
@@ -73,7 +73,7 @@ public interface Host {
   /// tables from that shard.
   RowSteps moveRows(BitSet slots, int to);
 
-  /// See [dev.varve.server.partition.Request#send]. A request arrives at most once.
+  /// See [dev.varve.server.cluster.Request#send]. A request arrives at most once.
   CompletableFuture<Packet.Reader> send(Packet request);
 
   /// Reports a step of a migration, at which a test may inject a fault.

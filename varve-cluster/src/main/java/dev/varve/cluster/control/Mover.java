@@ -3,12 +3,12 @@ package dev.varve.cluster.control;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.Tasks;
 import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.partition.Request;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.shard.ClientLatency;
-import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.sql.RowSteps;
+import dev.varve.server.writepath.ClientLatency;
+import dev.varve.server.writepath.NotCommittedException;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -91,12 +91,11 @@ final class Mover {
         ? Optional.empty()
         : Optional.ofNullable(rows)
             .map(RowSteps::waitsFor)
-            .map(
-                cause ->
-                    !move.hasSlots()
-                        ? new LayoutStatus.Wait("deleting shard " + move.to(), cause)
-                        : LayoutStatus.Wait.ofMove(
-                            "rows", move.next(), move.end(), move.from(), move.to(), cause));
+            .map(cause ->
+                !move.hasSlots()
+                    ? new LayoutStatus.Wait("deleting shard " + move.to(), cause)
+                    : LayoutStatus.Wait.ofMove(
+                        "rows", move.next(), move.end(), move.from(), move.to(), cause));
   }
 
   /// Works until a step fails, and returns whether the migration has ended instead.
@@ -220,16 +219,15 @@ final class Mover {
     AtomicLong began = new AtomicLong(tasks.nanoTime());
     CompletableFuture<Long> step =
         tasks.done(
-            steps.next(
-                (bytes, mayRest) -> {
-                  copied.addAndGet(bytes);
-                  throttle(
-                      bytes,
-                      movers.hasClients() ? Pace.restAfterCopy(tasks.nanoTime() - began.get()) : 0,
-                      () -> wanted.getAsBoolean() && mayRest.getAsBoolean());
-                  began.set(tasks.nanoTime());
-                  return movers.mayRun() && wanted.getAsBoolean();
-                }));
+            steps.next((bytes, mayRest) -> {
+              copied.addAndGet(bytes);
+              throttle(
+                  bytes,
+                  movers.hasClients() ? Pace.restAfterCopy(tasks.nanoTime() - began.get()) : 0,
+                  () -> wanted.getAsBoolean() && mayRest.getAsBoolean());
+              began.set(tasks.nanoTime());
+              return movers.mayRun() && wanted.getAsBoolean();
+            }));
     long now = tasks.nanoTime();
     long rest =
         Pace.restAfterRows(now - began.get(), movers.withRows(), host.layout().shards().size());
@@ -271,19 +269,18 @@ final class Mover {
   /// Replaces or removes a migration that is still as `expected`, and returns the new layout.
   private Layout replace(
       Layout.Migration expected, Function<Layout.Draft, Layout.@Nullable Migration> change) {
-    return controller.edit(
-        draft -> {
-          int position = draft.migrations.indexOf(expected);
-          if (position < 0) {
-            throw new NotCommittedException("the migration has changed");
-          }
-          Layout.Migration changed = change.apply(draft);
-          if (changed == null) {
-            draft.migrations.remove(position);
-          } else {
-            draft.migrations.set(position, changed);
-          }
-        });
+    return controller.edit(draft -> {
+      int position = draft.migrations.indexOf(expected);
+      if (position < 0) {
+        throw new NotCommittedException("the migration has changed");
+      }
+      Layout.Migration changed = change.apply(draft);
+      if (changed == null) {
+        draft.migrations.remove(position);
+      } else {
+        draft.migrations.set(position, changed);
+      }
+    });
   }
 
   /// Sends every key once. The source reads a page while the target writes the one before it.

@@ -1,6 +1,6 @@
 package dev.varve.cluster.control;
 
-import dev.varve.server.shard.ClientLatency;
+import dev.varve.server.writepath.ClientLatency;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;

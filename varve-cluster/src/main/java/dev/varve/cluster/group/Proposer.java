@@ -8,9 +8,9 @@ import dev.varve.kv.Change;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.ClientLatency;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.ClientLatency;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -155,13 +155,12 @@ final class Proposer implements Committer {
       var _ =
           merge(waiting, later.changes, later.bytes)
               .index
-              .whenComplete(
-                  (index, error) -> {
-                    var _ =
-                        error == null
-                            ? later.index.complete(index)
-                            : later.index.completeExceptionally(error);
-                  });
+              .whenComplete((index, error) -> {
+                var _ =
+                    error == null
+                        ? later.index.complete(index)
+                        : later.index.completeExceptionally(error);
+              });
     }
     deferred.clear();
   }

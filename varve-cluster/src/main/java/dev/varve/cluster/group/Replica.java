@@ -29,7 +29,7 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

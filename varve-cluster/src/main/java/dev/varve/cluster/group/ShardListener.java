@@ -1,7 +1,7 @@
 package dev.varve.cluster.group;
 
 import dev.varve.kv.Store;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.util.List;
 
 /// Receives the events of a [Replica].

@@ -3,7 +3,7 @@ package dev.varve.cluster.site;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.cluster.task.Tasks;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -39,47 +39,43 @@ final class Ledger {
 
   /// Confirms that this node leads, and starts a turn.
   Turn turn() {
-    return lock.holding(
-        () -> {
-          long raftTerm = replica().raftTerm();
-          var _ = Calls.await(host.tasks(), replica().propose(replica().term(), List.of()));
-          long token = raftTerm << Integer.SIZE | Integer.toUnsignedLong(turns.incrementAndGet());
-          return new Turn(local(), raftTerm, token);
-        });
+    return lock.holding(() -> {
+      long raftTerm = replica().raftTerm();
+      var _ = Calls.await(host.tasks(), replica().propose(replica().term(), List.of()));
+      long token = raftTerm << Integer.SIZE | Integer.toUnsignedLong(turns.incrementAndGet());
+      return new Turn(local(), raftTerm, token);
+    });
   }
 
   /// Changes the state atomically, and returns the result.
   State update(UnaryOperator<State> change) {
-    return lock.holding(
-        () -> {
-          long term = replica().term();
-          if (!replica().leads(term)) {
-            throw new NotCommittedException("the leader changed");
-          }
-          State old = local();
-          State next = change.apply(old);
-          if (!next.equals(old)) {
-            var _ = Calls.await(host.tasks(), replica().propose(term, List.of(stored.save(next))));
-          }
-          if (next.role() != old.role()) {
-            LOG.log(
-                System.Logger.Level.INFO,
-                "This site's role is now " + next.role().text + ", in epoch " + next.epoch());
-            host.reached("site-" + next.role());
-          }
-          return next;
-        });
+    return lock.holding(() -> {
+      long term = replica().term();
+      if (!replica().leads(term)) {
+        throw new NotCommittedException("the leader changed");
+      }
+      State old = local();
+      State next = change.apply(old);
+      if (!next.equals(old)) {
+        var _ = Calls.await(host.tasks(), replica().propose(term, List.of(stored.save(next))));
+      }
+      if (next.role() != old.role()) {
+        LOG.log(
+            System.Logger.Level.INFO,
+            "This site's role is now " + next.role().text + ", in epoch " + next.epoch());
+        host.reached("site-" + next.role());
+      }
+      return next;
+    });
   }
 
   /// Changes the state unless its role, epoch, primary or cut have changed since `basis`.
   State advance(State basis, UnaryOperator<State> change) {
-    return update(
-        current -> {
-          if (current.peer().id() != basis.peer().id()
-              || !current.with(basis.peer()).equals(basis)) {
-            throw new IllegalStateException("the site's role changed");
-          }
-          return change.apply(current);
-        });
+    return update(current -> {
+      if (current.peer().id() != basis.peer().id() || !current.with(basis.peer()).equals(basis)) {
+        throw new IllegalStateException("the site's role changed");
+      }
+      return change.apply(current);
+    });
   }
 }

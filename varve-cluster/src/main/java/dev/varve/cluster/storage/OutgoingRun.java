@@ -6,7 +6,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.Scan;
+import dev.varve.server.writepath.Scan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.varve.cluster.control;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceOptions;
-import dev.varve.server.shard.Scan;
-import dev.varve.server.shard.Table;
-import dev.varve.server.shard.View;
+import dev.varve.server.writepath.Scan;
+import dev.varve.server.writepath.Table;
+import dev.varve.server.writepath.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

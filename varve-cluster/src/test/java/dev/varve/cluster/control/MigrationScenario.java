@@ -14,9 +14,9 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.datatype.StringValue;
-import dev.varve.server.partition.Ownership;
+import dev.varve.server.redis.partition.Ownership;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Nemesis;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
@@ -81,14 +81,13 @@ final class MigrationScenario {
             .toList();
     members =
         nodes.stream()
-            .map(
-                node ->
-                    new Member(
-                        node.id() + 1,
-                        new Address(node.toString(), 1),
-                        2,
-                        Member.Goal.VOTER,
-                        "z" + run.random().nextInt(3)))
+            .map(node ->
+                new Member(
+                    node.id() + 1,
+                    new Address(node.toString(), 1),
+                    2,
+                    Member.Goal.VOTER,
+                    "z" + run.random().nextInt(3)))
             .toList();
     keys =
         IntStream.range(0, 12)
@@ -96,10 +95,9 @@ final class MigrationScenario {
             .toList();
     nemesis = new Nemesis(run, nodes, logs);
     found(0);
-    nodes.forEach(
-        node ->
-            node.onStart(
-                () -> hosts.put(node, new SimulatedHost(this, new SimulatedTasks(run, node)))));
+    nodes.forEach(node ->
+        node.onStart(
+            () -> hosts.put(node, new SimulatedHost(this, new SimulatedTasks(run, node)))));
   }
 
   private void found(int id) {
@@ -181,10 +179,8 @@ final class MigrationScenario {
       Databases stored = new Databases(shard.truth.data.copy(), KeyListener.NONE, 1 << 20);
       keys.stream()
           .filter(key -> layout().shardOf(Slots.of(key)) != shard.id)
-          .forEach(
-              key ->
-                  assertFalse(
-                      stored.get(0).entry(key).exists(), "stray copy in shard " + shard.id));
+          .forEach(key ->
+              assertFalse(stored.get(0).entry(key).exists(), "stray copy in shard " + shard.id));
     }
     IntStream.range(0, keys.size()).forEach(this::checkServed);
     assertTrue(
@@ -195,15 +191,14 @@ final class MigrationScenario {
   private boolean hasNoTransactions() {
     return shards.values().stream()
         .filter(shard -> exists(shard.id))
-        .allMatch(
-            shard ->
-                shard.truth.data.map("transactions").isEmpty()
-                    && shard
-                        .log
-                        .leader()
-                        .map(node -> shard.on(node).leader)
-                        .filter(leader -> leader.participant.unfinished() == 0)
-                        .isPresent());
+        .allMatch(shard ->
+            shard.truth.data.map("transactions").isEmpty()
+                && shard
+                    .log
+                    .leader()
+                    .map(node -> shard.on(node).leader)
+                    .filter(leader -> leader.participant.unfinished() == 0)
+                    .isPresent());
   }
 
   private String stored(byte[] key) {
@@ -234,21 +229,19 @@ final class MigrationScenario {
     int replicas = Math.min(layout().replicas(), nodes.size() - removed.size());
     return layout().migrations().isEmpty()
         && shards.keySet().stream()
-            .allMatch(
-                id ->
-                    layout().straysPaused() != null
-                        || Layout.slotsOf(layout().slots(), id)
-                            .equals(shards.get(0).truth.rows.slotsOf(id)))
+            .allMatch(id ->
+                layout().straysPaused() != null
+                    || Layout.slotsOf(layout().slots(), id)
+                        .equals(shards.get(0).truth.rows.slotsOf(id)))
         && (layout().leaving().isEmpty() || layout().shards().isEmpty())
         && layout().shards().stream()
-            .allMatch(
-                shard ->
-                    shard.founder() == 0
-                        && (layout().straysPaused() != null
-                            || !(shard.draining() && layout().slotsOf(shard.id()) == 0))
-                        && shard.seats().size() >= replicas
-                        && shard.seats().stream()
-                            .noneMatch(seat -> seat.leaving() || removed.contains(seat.node())));
+            .allMatch(shard ->
+                shard.founder() == 0
+                    && (layout().straysPaused() != null
+                        || !(shard.draining() && layout().slotsOf(shard.id()) == 0))
+                    && shard.seats().size() >= replicas
+                    && shard.seats().stream()
+                        .noneMatch(seat -> seat.leaving() || removed.contains(seat.node())));
   }
 
   private void repeat(int leastMillis, int mostMillis, Runnable action) {
@@ -273,14 +266,13 @@ final class MigrationScenario {
             host.tasks,
             host.layout().shardOf(Slots.of(keys.get(key))),
             leader -> leader.append(keys.get(key), noted.suffix(key)))
-        .whenComplete(
-            (read, error) -> {
-              if (error == null) {
-                noted.succeeded(run.now(), Map.of(key, read));
-              } else if (error instanceof NotCommittedException) {
-                noted.failed();
-              }
-            });
+        .whenComplete((read, error) -> {
+          if (error == null) {
+            noted.succeeded(run.now(), Map.of(key, read));
+          } else if (error instanceof NotCommittedException) {
+            noted.failed();
+          }
+        });
   }
 
   private void transact() {
@@ -310,10 +302,9 @@ final class MigrationScenario {
       operate(this::command);
     } else if (operating && run.chance(0.2)) {
       IntStream.range(0, keys.size())
-          .forEach(
-              key -> {
-                var _ = use(key, true);
-              });
+          .forEach(key -> {
+            var _ = use(key, true);
+          });
     }
   }
 
@@ -321,14 +312,13 @@ final class MigrationScenario {
     for (Node node : nodes) {
       SimulatedHost host = hosts.get(node);
       if (host.leads()) {
-        node.spawn(
-            () -> {
-              try {
-                command.accept(host);
-              } catch (UsageException | NotCommittedException | CommandException e) {
-                run.trace(() -> "the operator gets " + e);
-              }
-            });
+        node.spawn(() -> {
+          try {
+            command.accept(host);
+          } catch (UsageException | NotCommittedException | CommandException e) {
+            run.trace(() -> "the operator gets " + e);
+          }
+        });
       }
     }
   }
@@ -344,12 +334,11 @@ final class MigrationScenario {
     } else if (run.chance(0.2)) {
       controller.cancelMigrations();
     } else if (run.chance(0.1)) {
-      controller.edit(
-          draft -> {
-            if (host.members().size() - draft.leaving.size() > 2) {
-              draft.leaving.add(run.pick(host.members()).id());
-            }
-          });
+      controller.edit(draft -> {
+        if (host.members().size() - draft.leaving.size() > 2) {
+          draft.leaving.add(run.pick(host.members()).id());
+        }
+      });
     } else {
       int first = random.nextInt(Slots.COUNT);
       controller.migrate(

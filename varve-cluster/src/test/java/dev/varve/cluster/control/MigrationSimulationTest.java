@@ -17,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class MigrationSimulationTest {
   private static final String CONTROL = "dev.varve.cluster.control";
-  private static final String PARTITION = "dev.varve.server.partition";
-  private static final String TRANSACTION = "dev.varve.server.transaction";
+  private static final String PARTITION = "dev.varve.server.redis.partition";
+  private static final String TRANSACTION = "dev.varve.server.redis.transaction";
   private static final Logger LOG = Logger.getLogger(CONTROL);
 
   @BeforeAll

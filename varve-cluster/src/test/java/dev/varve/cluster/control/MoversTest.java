@@ -9,7 +9,7 @@ import dev.varve.cluster.storage.Layout.Migration;
 import dev.varve.cluster.storage.Layout.Stage;
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.cluster.task.Tasks;
-import dev.varve.server.shard.ClientLatency;
+import dev.varve.server.writepath.ClientLatency;
 import dev.varve.simulation.Simulation;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -67,14 +67,13 @@ final class MoversTest {
           Movers movers = new Movers(new Controller(leader, tasks, Duration.ZERO), leader, tasks);
           List<Integer> copied = new ArrayList<>();
           for (int bytes : List.of(100, 900)) {
-            tasks.execute(
-                () -> {
-                  while (!tasks.isClosed()) {
-                    double total = movers.charge(bytes);
-                    movers.rest(Long.MAX_VALUE, () -> !movers.allows(total));
-                    copied.add(bytes);
-                  }
-                });
+            tasks.execute(() -> {
+              while (!tasks.isClosed()) {
+                double total = movers.charge(bytes);
+                movers.rest(Long.MAX_VALUE, () -> !movers.allows(total));
+                copied.add(bytes);
+              }
+            });
           }
           long began = tasks.nanoTime();
           assertTrue(run.runUntil(Duration.ofMinutes(1), () -> copied.size() == 20));

@@ -5,13 +5,13 @@ import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Quota;
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.datatype.Slots;
-import dev.varve.server.partition.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.shard.NotCommittedException;
 import dev.varve.server.sql.RowSteps;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.sql.storage.remote.SlotMap;
 import java.lang.reflect.Proxy;
@@ -48,13 +48,12 @@ final class SimulatedHost implements Host {
     first = cluster.shards.get(0);
     controller = new Controller(this, tasks, Duration.ofSeconds(2));
     tick(new Movers(controller, this, tasks));
-    node.spawn(
-        () -> {
-          while (node.isUp()) {
-            controller.tick();
-            node.sleep(Duration.ofMillis(400));
-          }
-        });
+    node.spawn(() -> {
+      while (node.isUp()) {
+        controller.tick();
+        node.sleep(Duration.ofMillis(400));
+      }
+    });
   }
 
   private void tick(Movers movers) {
@@ -69,21 +68,19 @@ final class SimulatedHost implements Host {
     SimulatedShard.State state = shard.on(node);
     if (state.leader != null) {
       planned.seats().stream()
-          .filter(
-              seat ->
-                  !state.gone.contains(seat.id())
-                      && (seat.leaving() || !state.voters.contains(seat.id())))
+          .filter(seat ->
+              !state.gone.contains(seat.id())
+                  && (seat.leaving() || !state.voters.contains(seat.id())))
           .sorted(Comparator.comparing(Layout.Seat::leaving))
-          .forEach(
-              seat -> {
-                var _ =
-                    shard.log.propose(
-                        node,
-                        each -> {
-                          (seat.leaving() ? each.gone : each.voters).add(seat.id());
-                          each.voters.removeAll(each.gone);
-                        });
-              });
+          .forEach(seat -> {
+            var _ =
+                shard.log.propose(
+                    node,
+                    each -> {
+                      (seat.leaving() ? each.gone : each.voters).add(seat.id());
+                      each.voters.removeAll(each.gone);
+                    });
+          });
     }
   }
 
@@ -220,11 +217,10 @@ final class SimulatedHost implements Host {
         tasks.run().millis(0, slots.isEmpty() || tasks.run().chance(0.1) ? 1000 : 10),
         () -> locked.complete(true));
     return locked
-        .thenCompose(
-            _ ->
-                term == leadingTerm()
-                    ? first.log.propose(node, state -> state.rows = change.apply(state.rows))
-                    : SimulatedShard.rejected())
+        .thenCompose(_ ->
+            term == leadingTerm()
+                ? first.log.propose(node, state -> state.rows = change.apply(state.rows))
+                : SimulatedShard.rejected())
         .whenComplete((_, _) -> rowTargets.remove(/* element */ (Integer) to))
         .thenApply(_ -> 1L << 20);
   }

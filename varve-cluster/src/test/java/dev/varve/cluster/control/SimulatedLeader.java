@@ -3,26 +3,26 @@ package dev.varve.cluster.control;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.cluster.task.SimulatedTasks;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.datatype.StringValue;
-import dev.varve.server.partition.Hold;
-import dev.varve.server.partition.Operation;
-import dev.varve.server.partition.Ownership;
-import dev.varve.server.partition.Participant;
-import dev.varve.server.partition.Request;
-import dev.varve.server.partition.Responses;
-import dev.varve.server.partition.Step;
-import dev.varve.server.partition.Transfer;
+import dev.varve.server.redis.partition.Hold;
+import dev.varve.server.redis.partition.Operation;
+import dev.varve.server.redis.partition.Ownership;
+import dev.varve.server.redis.partition.Participant;
+import dev.varve.server.redis.partition.Responses;
+import dev.varve.server.redis.partition.Step;
+import dev.varve.server.redis.partition.Transfer;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.shard.ClientLatency;
-import dev.varve.server.shard.CommitFailure;
-import dev.varve.server.shard.NotCommittedException;
-import dev.varve.server.shard.Shard;
+import dev.varve.server.writepath.ClientLatency;
+import dev.varve.server.writepath.CommitFailure;
+import dev.varve.server.writepath.NotCommittedException;
+import dev.varve.server.writepath.Shard;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.Simulation;
 import java.time.Duration;
@@ -95,13 +95,10 @@ final class SimulatedLeader implements Transfer.Surroundings, Participant.Surrou
     }
     String old = append(databases, key, suffix);
     CompletableFuture<String> result = new CompletableFuture<>();
-    afterCommit(
-        failure -> {
-          var _ =
-              failure == null
-                  ? result.complete(old)
-                  : result.completeExceptionally(failure.cause());
-        });
+    afterCommit(failure -> {
+      var _ =
+          failure == null ? result.complete(old) : result.completeExceptionally(failure.cause());
+    });
     return result;
   }
 
@@ -153,16 +150,14 @@ final class SimulatedLeader implements Transfer.Surroundings, Participant.Surrou
     if (!writes.isEmpty() || !waiting.isEmpty()) {
       var _ =
           propose(writes)
-              .whenComplete(
-                  (_, error) -> {
-                    Throwable cause =
-                        error instanceof CompletionException ? error.getCause() : error;
-                    CommitFailure failure =
-                        cause == null
-                            ? null
-                            : new CommitFailure(cause, !(cause instanceof NotCommittedException));
-                    waiting.forEach(each -> each.complete(failure));
-                  });
+              .whenComplete((_, error) -> {
+                Throwable cause = error instanceof CompletionException ? error.getCause() : error;
+                CommitFailure failure =
+                    cause == null
+                        ? null
+                        : new CommitFailure(cause, !(cause instanceof NotCommittedException));
+                waiting.forEach(each -> each.complete(failure));
+              });
     }
   }
 

@@ -2,7 +2,7 @@ package dev.varve.cluster.control;
 
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.task.SimulatedTasks;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.simulation.Simulation;

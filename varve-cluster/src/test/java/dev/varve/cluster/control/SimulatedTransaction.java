@@ -2,12 +2,12 @@ package dev.varve.cluster.control;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.server.partition.Operation;
-import dev.varve.server.partition.Request;
+import dev.varve.server.cluster.Request;
+import dev.varve.server.redis.partition.Operation;
+import dev.varve.server.redis.transaction.Attempt;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.shard.NotCommittedException;
-import dev.varve.server.transaction.Attempt;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.Simulation;
 import java.time.Duration;
@@ -63,9 +63,8 @@ final class SimulatedTransaction {
         attempt.commit();
       }
       Map<Integer, String> read = new TreeMap<>();
-      results.forEach(
-          (number, result) ->
-              read.put(number, new String(((Reply.Bulk) result.get().reply()).bytes(), UTF_8)));
+      results.forEach((number, result) ->
+          read.put(number, new String(((Reply.Bulk) result.get().reply()).bytes(), UTF_8)));
       noted.succeeded(run.now(), read);
     } catch (NotCommittedException _) {
       noted.failed();

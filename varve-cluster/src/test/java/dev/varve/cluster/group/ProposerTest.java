@@ -10,7 +10,7 @@ import dev.varve.Varve;
 import dev.varve.kv.Change;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package dev.varve.cluster.site;
 
 import dev.varve.cluster.task.SimulatedTasks;
 import dev.varve.kv.Change;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.simulation.Simulation;
@@ -124,11 +124,10 @@ final class SimulatedGroup {
         return result;
       }
       awaitsForeign = true;
-      return result.whenComplete(
-          (_, _) -> {
-            awaitsForeign = false;
-            epoch++;
-          });
+      return result.whenComplete((_, _) -> {
+        awaitsForeign = false;
+        epoch++;
+      });
     }
 
     @Override

@@ -1,6 +1,6 @@
 package dev.varve.cluster.task;
 
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Node;
 import dev.varve.simulation.ReplicatedLog;
 import dev.varve.simulation.Simulation;
@@ -83,12 +83,11 @@ public record SimulatedTasks(Simulation run, Node node) implements Tasks {
 
   /// Returns a future that fails as the proposals of a real replica do.
   public static <T> CompletableFuture<T> asProposal(CompletableFuture<T> simulated) {
-    return simulated.exceptionallyCompose(
-        error ->
-            CompletableFuture.failedFuture(
-                error instanceof ReplicatedLog.NotLeaderException
-                    ? new NotCommittedException(error.getMessage())
-                    : new IllegalStateException(error.getMessage())));
+    return simulated.exceptionallyCompose(error ->
+        CompletableFuture.failedFuture(
+            error instanceof ReplicatedLog.NotLeaderException
+                ? new NotCommittedException(error.getMessage())
+                : new IllegalStateException(error.getMessage())));
   }
 
   /// Calls another node as the real transport does, which delivers a request at most once.

@@ -2,7 +2,7 @@ package dev.varve.server.cluster;
 
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyspaceOptions;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;

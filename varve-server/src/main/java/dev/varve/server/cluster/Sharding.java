@@ -55,7 +55,7 @@ public interface Sharding {
   long appliedIndex(int shard);
 
   /// Passes a request to the server on the shard's presumed leader, which may be this node. Fails
-  /// with [dev.varve.server.shard.NotCommittedException] if the request was not sent.
+  /// with [dev.varve.server.writepath.NotCommittedException] if the request was not sent.
   CompletableFuture<byte[]> send(int shard, byte[] request);
 
   /// Returns the error with which this cluster rejects all writes, or null.

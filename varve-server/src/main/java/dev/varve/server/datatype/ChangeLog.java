@@ -2,7 +2,7 @@ package dev.varve.server.datatype;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.server.shard.Table;
+import dev.varve.server.writepath.Table;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

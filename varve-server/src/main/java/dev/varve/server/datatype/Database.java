@@ -1,8 +1,8 @@
 package dev.varve.server.datatype;
 
 import dev.varve.kv.KeyRange;
-import dev.varve.server.shard.Scan;
 import dev.varve.server.tuning.Tuning;
+import dev.varve.server.writepath.Scan;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

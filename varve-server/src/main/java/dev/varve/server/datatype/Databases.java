@@ -1,9 +1,9 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.shard.FrozenView;
-import dev.varve.server.shard.Scan;
-import dev.varve.server.shard.View;
 import dev.varve.server.tuning.Threshold;
+import dev.varve.server.writepath.FrozenView;
+import dev.varve.server.writepath.Scan;
+import dev.varve.server.writepath.View;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;

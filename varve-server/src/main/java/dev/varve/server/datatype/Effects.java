@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.shard.View;
+import dev.varve.server.writepath.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -106,14 +106,13 @@ public final class Effects {
   }
 
   public void applyTo(Databases databases) {
-    parts.forEach(
-        (stored, value) -> {
-          if (value == null) {
-            databases.storage.parts.delete(stored);
-          } else {
-            databases.storage.parts.put(stored, value);
-          }
-        });
+    parts.forEach((stored, value) -> {
+      if (value == null) {
+        databases.storage.parts.delete(stored);
+      } else {
+        databases.storage.parts.put(stored, value);
+      }
+    });
     records.forEach((key, record) -> databases.entry(key).install(record));
     discarded.forEach(databases.storage::discardValue);
     events.forEach(databases::announce);

@@ -1,6 +1,6 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.shard.Scan;
+import dev.varve.server.writepath.Scan;
 import org.jspecify.annotations.Nullable;
 
 /// The start of a key's stored record. The type's own encoding, the body, follows it.

@@ -1,9 +1,9 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.json.Container;
-import dev.varve.server.json.ContainerText;
-import dev.varve.server.json.Node;
-import dev.varve.server.json.Text;
+import dev.varve.server.datatype.json.Container;
+import dev.varve.server.datatype.json.ContainerText;
+import dev.varve.server.datatype.json.Node;
+import dev.varve.server.datatype.json.Text;
 import dev.varve.server.tuning.Threshold;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.json.ContainerText;
-import dev.varve.server.json.Node;
+import dev.varve.server.datatype.json.ContainerText;
+import dev.varve.server.datatype.json.Node;
 import dev.varve.server.reply.CommandException;
 import java.util.Arrays;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.shard.View;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
+import dev.varve.server.writepath.View;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

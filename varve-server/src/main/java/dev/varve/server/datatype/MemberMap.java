@@ -2,9 +2,9 @@ package dev.varve.server.datatype;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.server.shard.Scan;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
+import dev.varve.server.writepath.Scan;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -198,11 +198,10 @@ final class MemberMap {
 
   List<byte[]> sortedNames(Allowance allowance) {
     List<byte[]> sorted = new ArrayList<>();
-    visit(
-        (name, value) -> {
-          allowance.charge((long) name.length + value.length);
-          return sorted.add(name);
-        });
+    visit((name, value) -> {
+      allowance.charge((long) name.length + value.length);
+      return sorted.add(name);
+    });
     sorted.sort(Arrays::compareUnsigned);
     return sorted;
   }

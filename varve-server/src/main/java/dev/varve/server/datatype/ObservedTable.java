@@ -2,8 +2,8 @@ package dev.varve.server.datatype;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.shard.Scan;
-import dev.varve.server.shard.Table;
+import dev.varve.server.writepath.Scan;
+import dev.varve.server.writepath.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -3,9 +3,9 @@ package dev.varve.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
-import dev.varve.server.shard.Scan;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
+import dev.varve.server.writepath.Scan;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -211,11 +211,10 @@ final class Parts {
 
   Parts copy() {
     long copyId = id == 0 ? 0 : storage.newId();
-    forEach(
-        (key, value) -> {
-          storage.allowance.charge((long) key.length + value.length);
-          storage.parts.put(Bytes.prefixed(Bytes.tail(key, Long.BYTES), copyId), value);
-        });
+    forEach((key, value) -> {
+      storage.allowance.charge((long) key.length + value.length);
+      storage.parts.put(Bytes.prefixed(Bytes.tail(key, Long.BYTES), copyId), value);
+    });
     return new Parts(entry, copyId, lastNumber, log);
   }
 }

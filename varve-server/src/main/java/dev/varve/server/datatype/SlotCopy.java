@@ -2,7 +2,7 @@ package dev.varve.server.datatype;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.server.reply.Packet;
-import dev.varve.server.shard.Scan;
+import dev.varve.server.writepath.Scan;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.shard.PendingView;
+import dev.varve.server.writepath.PendingView;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;

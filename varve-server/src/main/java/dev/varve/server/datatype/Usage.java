@@ -1,8 +1,8 @@
 package dev.varve.server.datatype;
 
 import dev.varve.kv.KeyRange;
-import dev.varve.server.shard.Scan;
-import dev.varve.server.shard.Table;
+import dev.varve.server.writepath.Scan;
+import dev.varve.server.writepath.Table;
 import java.util.Arrays;
 
 /// Counts the bytes of the stored keys and parts, while `maxmemory` is set.

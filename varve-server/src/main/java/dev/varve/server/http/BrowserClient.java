@@ -1,9 +1,9 @@
 package dev.varve.server.http;
 
+import dev.varve.server.redis.session.ExternalSession;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.reply.CommandException;
-import dev.varve.server.session.ExternalSession;
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.Service;
 import dev.varve.server.sql.Principal;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -51,22 +51,21 @@ final class BrowserClient<T> {
       throw e;
     }
     var _ =
-        closed.thenRun(
-            () -> {
-              interrupt.accept(resource);
-              Runnable cleanup =
-                  () -> {
-                    try (ExternalSession _ = connection) {
-                      release.accept(resource);
-                    }
-                  };
-              try {
-                service.sql().workers().execute(cleanup);
-              } catch (RejectedExecutionException _) {
-                // The server has stopped all work, so this does not block.
-                cleanup.run();
-              }
-            });
+        closed.thenRun(() -> {
+          interrupt.accept(resource);
+          Runnable cleanup =
+              () -> {
+                try (ExternalSession _ = connection) {
+                  release.accept(resource);
+                }
+              };
+          try {
+            service.sql().workers().execute(cleanup);
+          } catch (RejectedExecutionException _) {
+            // The server has stopped all work, so this does not block.
+            cleanup.run();
+          }
+        });
   }
 
   /// Returns what was opened, even after it is closed.

@@ -1,8 +1,8 @@
 package dev.varve.server.http;
 
-import dev.varve.server.session.ExternalSession;
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.ExternalSession;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.plan.ResultColumn;

@@ -3,7 +3,7 @@ package dev.varve.server.http;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Service;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

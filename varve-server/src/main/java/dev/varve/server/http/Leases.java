@@ -1,6 +1,6 @@
 package dev.varve.server.http;
 
-import dev.varve.server.session.Identity;
+import dev.varve.server.redis.session.Identity;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -90,10 +90,9 @@ final class Leases<T extends Leases.Resource> {
           own.stream()
               .filter(each -> !each.busy && each.resource.isExpendable())
               .min(Comparator.comparingLong(each -> each.usedAt))
-              .orElseThrow(
-                  () ->
-                      new Rejection(
-                          429, "a user may have " + perUserMax + " " + what + "s open at once")));
+              .orElseThrow(() ->
+                  new Rejection(
+                      429, "a user may have " + perUserMax + " " + what + "s open at once")));
     }
     leases.put(lease.key, lease);
   }

@@ -2,7 +2,7 @@ package dev.varve.server.http;
 
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.stats.CommandStats;
 import dev.varve.server.stats.LatencyHistogram;
 import dev.varve.server.stats.ServerStats;
@@ -103,10 +103,9 @@ final class Metrics {
     stats
         .recorded
         .get()
-        .forEach(
-            (outcome, count) ->
-                samples.counter(
-                    "messages." + outcome, "The recorder's " + outcome + " messages.", count));
+        .forEach((outcome, count) ->
+            samples.counter(
+                "messages." + outcome, "The recorder's " + outcome + " messages.", count));
   }
 
   private static void command(Samples all, CommandStats command) {

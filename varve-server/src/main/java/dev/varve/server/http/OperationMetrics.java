@@ -3,7 +3,7 @@ package dev.varve.server.http;
 import dev.varve.kv.VarveException;
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Service;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.session.Supervision;
@@ -98,19 +98,17 @@ final class OperationMetrics {
   private static void roles(Samples samples, Supervision tables) {
     tables.activities().all().stream()
         .collect(Collectors.groupingBy(Activity::user, Collectors.counting()))
-        .forEach(
-            (name, count) -> {
-              Role role = tables.database().findRole(name);
-              if (role != null && role.login().connections() >= 0) {
-                samples
-                    .with("role", name)
-                    .gauge("role.clients", "Sessions of a role with a limit.", count);
-                samples
-                    .with("role", name)
-                    .gauge(
-                        "role.clients.limit", "Its CONNECTION LIMIT.", role.login().connections());
-              }
-            });
+        .forEach((name, count) -> {
+          Role role = tables.database().findRole(name);
+          if (role != null && role.login().connections() >= 0) {
+            samples
+                .with("role", name)
+                .gauge("role.clients", "Sessions of a role with a limit.", count);
+            samples
+                .with("role", name)
+                .gauge("role.clients.limit", "Its CONNECTION LIMIT.", role.login().connections());
+          }
+        });
   }
 
   private static void followers(Samples all, Supervision tables) {
@@ -123,21 +121,19 @@ final class OperationMetrics {
     }
     tables
         .subscriptions()
-        .forEach(
-            (name, status) ->
-                all.with("subscription", name)
-                    .flag(
-                        "subscription.up",
-                        "1 while it is connected without an error.",
-                        status.pid != 0 && status.error == null));
+        .forEach((name, status) ->
+            all.with("subscription", name)
+                .flag(
+                    "subscription.up",
+                    "1 while it is connected without an error.",
+                    status.pid != 0 && status.error == null));
     tables
         .devices()
-        .forEach(
-            (device, complete) ->
-                all.with("device", device)
-                    .gauge(
-                        "device.lag.seconds",
-                        "All older changes of the device have arrived.",
-                        age(complete)));
+        .forEach((device, complete) ->
+            all.with("device", device)
+                .gauge(
+                    "device.lag.seconds",
+                    "All older changes of the device have arrived.",
+                    age(complete)));
   }
 }

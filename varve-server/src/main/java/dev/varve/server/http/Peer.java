@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.LocalSession;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.LocalSession;
-import dev.varve.server.session.Service;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Base64;

@@ -1,7 +1,7 @@
 package dev.varve.server.http;
 
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.Service;
 import dev.varve.sql.syntax.Parser;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;

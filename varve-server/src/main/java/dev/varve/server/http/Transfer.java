@@ -1,7 +1,7 @@
 package dev.varve.server.http;
 
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.sql.FileLoader;
 import dev.varve.server.sql.Upload;
 import dev.varve.sql.type.SqlException;

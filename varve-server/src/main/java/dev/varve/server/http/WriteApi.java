@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.config.Setting;
-import dev.varve.server.influx.ArrivalTimes;
-import dev.varve.server.influx.LineProtocol;
-import dev.varve.server.influx.SetupQuery;
-import dev.varve.server.session.Identity;
-import dev.varve.server.session.Service;
+import dev.varve.server.http.influx.ArrivalTimes;
+import dev.varve.server.http.influx.LineProtocol;
+import dev.varve.server.http.influx.SetupQuery;
+import dev.varve.server.redis.session.Identity;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.sql.SeriesClient;
 import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.syntax.Parser;

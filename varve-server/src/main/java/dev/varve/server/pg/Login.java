@@ -8,7 +8,7 @@ import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Scram;
 import dev.varve.server.auth.User;
 import dev.varve.server.config.ServerConfig;
-import dev.varve.server.session.ExternalSession;
+import dev.varve.server.redis.session.ExternalSession;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.ScramVerifier;
 import dev.varve.sql.type.Names;

@@ -6,7 +6,7 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.session.Service;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.socket.SocketListener;
 import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.sql.SqlService;

@@ -1,10 +1,10 @@
 package dev.varve.server.pg;
 
 import dev.varve.kv.Store;
-import dev.varve.server.arrow.ArrowWriter;
 import dev.varve.server.config.Setting;
-import dev.varve.server.session.ExternalSession;
-import dev.varve.server.session.Service;
+import dev.varve.server.pg.arrow.ArrowWriter;
+import dev.varve.server.redis.session.ExternalSession;
+import dev.varve.server.redis.session.Service;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.sql.wire.ArrowFormat;
 import dev.varve.sql.wire.Host;

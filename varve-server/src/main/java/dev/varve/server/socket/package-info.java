@@ -1,4 +1,5 @@
-/// Unix domain sockets for clients on the same host.
+/// What the listeners and clients of all protocols share: Unix domain sockets, keep-alive, TLS for
+/// clients and event loops.
 @NullMarked
 package dev.varve.server.socket;
 

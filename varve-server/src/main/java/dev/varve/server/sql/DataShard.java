@@ -1,7 +1,7 @@
 package dev.varve.server.sql;
 
 import dev.varve.kv.Store;
-import dev.varve.server.shard.Committer;
+import dev.varve.server.writepath.Committer;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.shard.ShardHost;

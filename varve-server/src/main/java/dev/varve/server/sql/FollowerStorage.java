@@ -3,7 +3,7 @@ package dev.varve.server.sql;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
-import dev.varve.server.partition.Request;
+import dev.varve.server.cluster.Request;
 import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.FollowedLog;

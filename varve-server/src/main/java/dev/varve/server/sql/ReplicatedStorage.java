@@ -7,10 +7,10 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.cluster.Cluster;
-import dev.varve.server.partition.Request;
-import dev.varve.server.shard.ClientLatency;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.NotCommittedException;
+import dev.varve.server.cluster.Request;
+import dev.varve.server.writepath.ClientLatency;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;
@@ -121,13 +121,12 @@ final class ReplicatedStorage implements Storage, ShardLink {
   }
 
   private CompletableFuture<Void> outcome(CompletableFuture<?> round) {
-    return round.handle(
-        (_, error) -> {
-          if (error != null) {
-            throw failed(error instanceof CompletionException ? error.getCause() : error);
-          }
-          return null;
-        });
+    return round.handle((_, error) -> {
+      if (error != null) {
+        throw failed(error instanceof CompletionException ? error.getCause() : error);
+      }
+      return null;
+    });
   }
 
   @Override

@@ -3,10 +3,10 @@ package dev.varve.server.sql;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Store;
+import dev.varve.server.cluster.Request;
 import dev.varve.server.cluster.Sharding;
-import dev.varve.server.partition.Request;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.Vitals;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.Vitals;
 import dev.varve.sql.monitor.PeriodicTask;
 import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.Storage;

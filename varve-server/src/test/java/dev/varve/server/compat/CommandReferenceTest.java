@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.command.Category;
 import dev.varve.server.command.Command;
-import dev.varve.server.command.server.Commands;
+import dev.varve.server.redis.admin.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,10 +95,8 @@ class CommandReferenceTest {
 
   private static String list(Map<String, List<String>> subcommands) {
     StringJoiner list = new StringJoiner(", ");
-    subcommands.forEach(
-        (name, subs) ->
-            list.add(
-                "`" + name + (subs.isEmpty() ? "`" : "` (`" + String.join("`, `", subs) + "`)")));
+    subcommands.forEach((name, subs) ->
+        list.add("`" + name + (subs.isEmpty() ? "`" : "` (`" + String.join("`, `", subs) + "`)")));
     return list.toString();
   }
 }

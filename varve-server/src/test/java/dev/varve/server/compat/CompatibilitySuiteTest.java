@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import dev.varve.testing.OutsideData;
 import java.io.IOException;
@@ -72,15 +72,13 @@ class CompatibilitySuiteTest {
   private static String unescape(String line) {
     return ESCAPE
         .matcher(line)
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(
-                    switch (match.group(1).charAt(0)) {
-                      case 'x' ->
-                          Character.toString(Integer.parseInt(match.group(1).substring(1), 16));
-                      case 'a' -> "\007";
-                      default -> match.group().translateEscapes();
-                    }));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(
+                switch (match.group(1).charAt(0)) {
+                  case 'x' -> Character.toString(Integer.parseInt(match.group(1).substring(1), 16));
+                  case 'a' -> "\007";
+                  default -> match.group().translateEscapes();
+                }));
   }
 
   private static boolean matches(JsonNode test, JsonNode expected, Reply reply) {

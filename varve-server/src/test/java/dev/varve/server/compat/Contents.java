@@ -2,8 +2,8 @@ package dev.varve.server.compat;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,9 +35,8 @@ public final class Contents {
     return client.call(
         new Args(
             Stream.of(command.split(" ", -1))
-                .map(
-                    word ->
-                        word.equals("K") ? key : word.equals("X") ? other : word.getBytes(UTF_8))
+                .map(word ->
+                    word.equals("K") ? key : word.equals("X") ? other : word.getBytes(UTF_8))
                 .toArray(byte[][]::new)));
   }
 

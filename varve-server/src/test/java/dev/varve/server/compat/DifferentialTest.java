@@ -3,11 +3,11 @@ package dev.varve.server.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Handler;
-import dev.varve.server.command.data.DataCommands;
+import dev.varve.server.redis.client.RespClient;
+import dev.varve.server.redis.data.DataCommands;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,13 +99,12 @@ class DifferentialTest {
     }
     client.flush();
     return commands.stream()
-        .map(
-            command ->
-                ReplyText.comparable(
-                    command,
-                    blocks(command)
-                        ? Reply.array(client.read(), client.read(), client.read())
-                        : client.read()))
+        .map(command ->
+            ReplyText.comparable(
+                command,
+                blocks(command)
+                    ? Reply.array(client.read(), client.read(), client.read())
+                    : client.read()))
         .toList();
   }
 

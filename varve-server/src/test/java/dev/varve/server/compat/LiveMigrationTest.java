@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestClient;
 import dev.varve.server.TestServer;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,20 +63,17 @@ class LiveMigrationTest {
                 + "redis.register_function('f', function() return redis.call('incr', 'n') end)");
         // A write before the first replica attaches has offset 0, for which WAIT also counts
         // replicas that are still loading.
-        TestServer.await(
-            () ->
-                ReplyText.of(writer.call("info", "replication")).contains("connected_slaves:2\r"));
+        TestServer.await(() ->
+            ReplyText.of(writer.call("info", "replication")).contains("connected_slaves:2\r"));
         for (int seed = 1; seed <= Integer.getInteger("varve.seeds", 4); seed++) {
           if (seed > 1) {
             play(writer, seed);
           }
           writer.call("fcall", "f", "0");
-          TestServer.await(
-              () -> {
-                assertFalse(
-                    client.call("ROLE").contains("failed"), client.call("INFO replication"));
-                return writer.call("wait", "2", "100").equals(Reply.of(2));
-              });
+          TestServer.await(() -> {
+            assertFalse(client.call("ROLE").contains("failed"), client.call("INFO replication"));
+            return writer.call("wait", "2", "100").equals(Reply.of(2));
+          });
           expected = Contents.of(replica.port());
           assertSame(expected, Contents.of(varve.server.port()));
           writer.call("client", "kill", "type", "replica");

@@ -3,7 +3,7 @@ package dev.varve.server.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.server.TestServer;
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.testing.Samples;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
 import dev.varve.server.command.Command;
-import dev.varve.server.command.server.Commands;
 import dev.varve.server.compat.RedisScript.Step;
+import dev.varve.server.redis.admin.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.varve.server.compat;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.varve.server.client.RespClient;
+import dev.varve.server.redis.client.RespClient;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import dev.varve.kv.Durability;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.VarveServer;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.redis.client.RespClient;
 import java.nio.file.Path;
 
 /// A server on free ports and a store that does not sync, with one connected client.

@@ -3,8 +3,8 @@ package dev.varve.server.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.server.TestServer;
-import dev.varve.server.client.RespClient;
 import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.varve.server.TestServer;
 import dev.varve.server.compat.RedisScript.Marker;
 import dev.varve.server.compat.RedisScript.Step;
 import dev.varve.server.compat.ScriptConnection.Value;
-import dev.varve.server.wire.InlineWords;
+import dev.varve.server.redis.wire.InlineWords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -98,14 +98,13 @@ final class ScriptPlayer {
   static List<String> record(RedisScript script, int port) throws IOException {
     ScriptPlayer player = new ScriptPlayer(script, () -> port);
     List<String> lines = new ArrayList<>(script.lines());
-    player.play(
-        step -> {
-          if (step.marker().isRecorded()) {
-            lines.set(step.line(), step.withReply(abbreviate(player.execute(step))));
-          } else if (step.marker() != Marker.VARVE) {
-            player.compare(step, step.reply());
-          }
-        });
+    player.play(step -> {
+      if (step.marker().isRecorded()) {
+        lines.set(step.line(), step.withReply(abbreviate(player.execute(step))));
+      } else if (step.marker() != Marker.VARVE) {
+        player.compare(step, step.reply());
+      }
+    });
     return lines;
   }
 

@@ -12,8 +12,8 @@ import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.Sharding;
 import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.cluster.Sites;
-import dev.varve.server.shard.Committer;
-import dev.varve.server.shard.LocalCommitter;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.LocalCommitter;
 import java.lang.reflect.Proxy;
 import java.util.List;
 

@@ -1,5 +1,0 @@
-/// Apache Arrow's IPC format, as a format of `COPY`.
-@NullMarked
-package dev.varve.server.arrow;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// A minimal blocking client, used by `varve --server`.
-@NullMarked
-package dev.varve.server.client;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The commands that describe and administer a cluster.
-@NullMarked
-package dev.varve.server.command.cluster;
-
-import org.jspecify.annotations.NullMarked;

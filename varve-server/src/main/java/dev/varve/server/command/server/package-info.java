@@ -1,5 +1,0 @@
-/// The commands that administer one server or reach its store, and the complete command table.
-@NullMarked
-package dev.varve.server.command.server;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,98 @@
+package dev.varve.server.redis.resp;
+
+import dev.varve.server.command.Args;
+import dev.varve.server.redis.session.ClientSession;
+import dev.varve.server.redis.session.ParallelReader;
+import dev.varve.server.redis.session.Service;
+import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.FastThreadLocal;
+import java.util.Deque;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Shared by the connections of one event loop. A round is one pass over the ready sockets. Its
+/// writes are committed together at its end, and finished replies are sent between its reads.
+///
+/// @threads the event loop, except for [#flushSoon]
+final class Round {
+  private static final FastThreadLocal<Round> CURRENT = new FastThreadLocal<>();
+
+  /// Holds input while it is parsed, and output while it is encoded.
+  final byte[] scratch = new byte[16 << 10];
+
+  private final ParallelReader reader;
+  private final Service service;
+  private final EventLoop loop;
+  private final Queue<Connection> unflushed = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean endScheduled = new AtomicBoolean();
+  private final Runnable end = this::end;
+  private boolean evaluated;
+
+  private Round(Service service, EventLoop loop) {
+    this.service = service;
+    this.loop = loop;
+    reader = new ParallelReader(service);
+  }
+
+  /// Returns the instance of `loop`, which must be the calling thread.
+  static Round of(Service service, EventLoop loop) {
+    Round round = CURRENT.getIfExists();
+    if (round == null) {
+      round = new Round(service, loop);
+      CURRENT.set(round);
+    }
+    return round;
+  }
+
+  /// See [ParallelReader#answer].
+  boolean answerReads(ClientSession session, Deque<Args> requests) {
+    boolean answered = reader.answer(session, requests);
+    if (answered) {
+      scheduleEnd();
+    }
+    return answered;
+  }
+
+  /// Notes that a session has had its turn, and sends the replies that are ready.
+  ///
+  /// @param ranHere false if the turn was queued for another thread
+  void afterTurn(boolean ranHere) {
+    if (ranHere) {
+      evaluated = true;
+      scheduleEnd();
+    }
+    flush();
+  }
+
+  void flushSoon(Connection connection) {
+    unflushed.add(connection);
+    scheduleEnd();
+  }
+
+  /// The loop runs its tasks after it has read all ready sockets.
+  private void scheduleEnd() {
+    if (!endScheduled.get() && !endScheduled.getAndSet(true)) {
+      loop.execute(end);
+    }
+  }
+
+  private void end() {
+    try {
+      reader.release();
+      if (evaluated) {
+        evaluated = false;
+        service.endRound();
+      }
+    } finally {
+      endScheduled.set(false);
+    }
+    flush();
+  }
+
+  private void flush() {
+    for (Connection next = unflushed.poll(); next != null; next = unflushed.poll()) {
+      next.flush();
+    }
+  }
+}

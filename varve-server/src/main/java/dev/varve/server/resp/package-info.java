@@ -1,5 +1,0 @@
-/// The Netty listener of the Redis protocol. Nothing here blocks or touches the store.
-@NullMarked
-package dev.varve.server.resp;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Coordinates commands and transactions that span shards.
-@NullMarked
-package dev.varve.server.transaction;
-
-import org.jspecify.annotations.NullMarked;

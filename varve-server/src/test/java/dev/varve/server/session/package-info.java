@@ -1,5 +1,0 @@
-/// Tests.
-@NullMarked
-package dev.varve.server.session;
-
-import org.jspecify.annotations.NullMarked;
