@@ -10,10 +10,10 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.http.HttpListener;
 import dev.varve.server.pg.PgListener;
 import dev.varve.server.pg.arrow.ArrowWriter;
-import dev.varve.server.redis.admin.Commands;
 import dev.varve.server.redis.resp.RespListener;
 import dev.varve.server.redis.session.Partitions;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
+import dev.varve.server.service.Service;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.Committer;
@@ -44,6 +44,7 @@ public final class VarveServer implements AutoCloseable {
   private final Deque<Runnable> closers;
 
   private final Service service;
+  private final RedisService redis;
   private final RespListener resp;
   private final @Nullable PgListener pg;
   private final OptionalInt httpPort;
@@ -56,11 +57,13 @@ public final class VarveServer implements AutoCloseable {
       Tuning tuning,
       Deque<Runnable> closers) {
     this.closers = closers;
-    service = new Service(store, config, Commands.all(), committer, cluster, tuning);
-    closers.push(service::close);
+    Services services = Services.open(store, config, committer, cluster, tuning);
+    closers.push(services::close);
+    service = services.shared();
+    redis = services.redis();
     service.sql().copier(new CopyStreams(ArrowWriter.FORMAT)::run);
-    service.start();
-    resp = new RespListener(service);
+    services.start();
+    resp = new RespListener(redis);
     closers.push(resp::close);
     boolean noPg =
         config.text(Setting.PG_PORT).equals("off") && config.path(Setting.PG_SOCKET_DIR) == null;
@@ -70,13 +73,13 @@ public final class VarveServer implements AutoCloseable {
   }
 
   private PgListener startPg() {
-    PgListener started = new PgListener(service);
+    PgListener started = new PgListener(service, redis);
     closers.push(started::close);
     return started;
   }
 
   private OptionalInt startHttp() {
-    HttpListener http = new HttpListener(service);
+    HttpListener http = new HttpListener(service, redis, redis::ownDatabases);
     closers.push(http::close);
     return OptionalInt.of(http.port());
   }
@@ -214,11 +217,15 @@ public final class VarveServer implements AutoCloseable {
   ///
   /// @throws NullPointerException for a standalone server
   public Partitions partitions() {
-    return requireNonNull(service.partitions());
+    return requireNonNull(redis.partitions());
   }
 
   Service service() {
     return service;
+  }
+
+  RedisService redis() {
+    return redis;
   }
 
   /// Sends the replies to all evaluated commands and stops. The store stays open.

@@ -19,25 +19,32 @@ import org.junit.jupiter.api.Test;
 final class ArchitectureTest {
   private static final String ROOT = "dev.varve.server";
 
-  /// A package may use only those before it.
-  private static final List<String> ORDER =
-      Stream.of(
-              ".config .tuning .socket .flow .writepath .reply .datatype.json .datatype .command .cluster .stats .auth .maintenance .forward .admin .sql .redis.dump .redis.data .redis.script .redis.wire .redis.migration .redis.tables .redis.partition .redis.transaction .redis.client .redis.session .redis.cluster .redis.admin .redis.resp .pg.arrow .pg .http.influx .http "
-                  .split(" ", -1))
-          .map(ROOT::concat)
-          .toList();
+  /// The packages that all protocols share. Each may use only those before it.
+  private static final List<String> SHARED =
+      packages(
+          "config tuning socket flow writepath reply datatype.json datatype command cluster stats"
+              + " auth maintenance forward admin sql service login");
+
+  /// A protocol's package may use the shared ones and those before it, but no other protocol.
+  private static final List<List<String>> PROTOCOLS =
+      List.of(
+          packages(
+              "redis.dump redis.data redis.script redis.wire redis.migration redis.tables"
+                  + " redis.partition redis.transaction redis.client redis.session redis.cluster"
+                  + " redis.admin redis.resp"),
+          packages("pg.arrow pg"),
+          packages("http.influx http"));
 
   private static final Set<String> CORE_API = Set.of("dev.varve", "dev.varve.kv");
 
   @Test
-  void packages_use_only_lower_packages_and_the_public_api_of_the_core() {
+  void packages_use_only_lower_packages_of_their_protocol_and_the_public_api_of_the_core() {
     List<String> violations = new ArrayList<>();
     for (JavaClass type :
         new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages(ROOT)) {
-      assertTrue(ORDER.contains(type.getPackageName()), type::getName);
-      List<String> lower = ORDER.subList(0, ORDER.indexOf(type.getPackageName()) + 1);
+      List<String> lower = usableBy(type.getPackageName());
       for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
         String target = dependency.getTargetClass().getPackageName();
         if (target.startsWith("dev.varve")
@@ -50,5 +57,20 @@ final class ArchitectureTest {
       }
     }
     assertEquals(List.of(), violations);
+  }
+
+  private static List<String> packages(String names) {
+    return Stream.of(names.split(" ", -1)).map(name -> ROOT + "." + name).toList();
+  }
+
+  /// Only the root, which assembles the server, may use every protocol.
+  private static List<String> usableBy(String name) {
+    List<String> order = new ArrayList<>(SHARED);
+    PROTOCOLS.stream()
+        .filter(protocol -> name.equals(ROOT) || protocol.contains(name))
+        .forEach(order::addAll);
+    order.add(ROOT);
+    assertTrue(order.contains(name), name);
+    return order.subList(0, order.indexOf(name) + 1);
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.command.Args;
-import dev.varve.server.redis.session.LocalSession;
+import dev.varve.server.login.CommandSession;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -50,8 +50,10 @@ final class InfoTest {
 
   @Test
   void session_without_a_socket_cannot_ask_for_messages() {
-    try (LocalSession session =
-        server.service().openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+    try (CommandSession session =
+        server
+            .redis()
+            .openCommands(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null)) {
       for (Args command : List.of(Args.of("MONITOR"), Args.of("CLIENT", "TRACKING", "ON"))) {
         assertEquals(
             "-ERR this command needs a Redis connection",

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
-import dev.varve.server.redis.session.Shards;
 import dev.varve.server.writepath.Committer;
 import dev.varve.server.writepath.LocalCommitter;
 import dev.varve.server.writepath.Shard;
@@ -24,14 +23,14 @@ class ParallelReadTest {
   /// On a busy machine, reads look like those of a disk, which pauses parallel reads. A read would
   /// then wait for the evaluator that the test holds.
   private static void makeReadsFast(TestServer server) {
-    Shards.of(server.service()).timeReadsWith(() -> 0);
+    server.service().shard.timeReadsWith(() -> 0);
   }
 
   /// Runs an action while another task holds the evaluator.
   private static void whileBusy(TestServer server, Runnable action) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
-    var _ = server.service().readDatabases(_ -> held.complete(true) && released.join());
+    var _ = server.redis().readDatabases(_ -> held.complete(true) && released.join());
     try {
       held.join();
       action.run();
@@ -93,7 +92,7 @@ class ParallelReadTest {
     try (TestServer server = new TestServer()) {
       TestClient client = server.connect();
       client.expect("set k v", "OK");
-      Shard shard = Shards.of(server.service());
+      Shard shard = server.service().shard;
       AtomicLong now = new AtomicLong();
       AtomicLong step = new AtomicLong(1_000_000);
       shard.timeReadsWith(() -> now.addAndGet(step.get()));

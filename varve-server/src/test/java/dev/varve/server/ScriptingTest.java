@@ -171,7 +171,7 @@ final class ScriptingTest {
       TestClient runner = server.connect();
       runner.expect("ACL SETUSER default -function|kill", "OK");
       runner.send(eval(WRITES + "while true do end"), "EXISTS kept");
-      TestServer.await(() -> server.service().isRunningScript());
+      TestServer.await(() -> server.redis().isRunningScript());
       TestClient operator = server.connect();
       operator.expectPart("GET kept", "-BUSY");
       operator.expectPart("FUNCTION KILL", "-NOPERM");
@@ -185,8 +185,8 @@ final class ScriptingTest {
   void closing_the_server_stops_a_script() {
     try (TestServer server = new TestServer("http-port=off", "script-timeout=0")) {
       TestClient runner = server.connect().send(eval("while true do end"));
-      TestServer.await(() -> server.service().isRunningScript());
-      server.service().drain();
+      TestServer.await(() -> server.redis().isRunningScript());
+      server.redis().drain();
       assertTrue(runner.read().contains("stopping"));
     }
   }

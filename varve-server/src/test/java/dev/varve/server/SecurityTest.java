@@ -13,10 +13,9 @@ import dev.varve.server.auth.AuditLog;
 import dev.varve.server.auth.Logins;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
+import dev.varve.server.login.CommandSession;
 import dev.varve.server.redis.admin.Commands;
 import dev.varve.server.redis.client.RespClient;
-import dev.varve.server.redis.session.LocalSession;
-import dev.varve.server.redis.session.Service;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.LocalCommitter;
@@ -218,24 +217,24 @@ final class SecurityTest {
       assertThrows(
           UsageException.class,
           () ->
-              new Service(
+              Services.open(
                   store,
                   TestServer.config("bind=0.0.0.0"),
-                  Commands.all(),
                   new LocalCommitter(store),
                   null,
                   Tuning.STANDARD));
-      try (Service service =
-              new Service(
+      try (Services services =
+              Services.open(
                   store,
                   TestServer.config("bind=0.0.0.0", "password=p"),
-                  Commands.all(),
                   new LocalCommitter(store),
                   null,
                   Tuning.STANDARD);
-          LocalSession session =
-              service.openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))) {
-        service.start();
+          CommandSession session =
+              services
+                  .redis()
+                  .openCommands(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), null)) {
+        services.start();
         assertEquals(Reply.OK, session.login("default", "p").join());
         assertTrue(
             TestClient.show(session.execute(Args.of("ACL", "SETUSER", "u", "on", "nopass")).join())

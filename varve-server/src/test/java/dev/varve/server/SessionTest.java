@@ -11,8 +11,8 @@ import dev.varve.kv.Keyspace;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
+import dev.varve.server.login.CommandSession;
 import dev.varve.server.redis.admin.Commands;
-import dev.varve.server.redis.session.LocalSession;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -152,8 +152,10 @@ final class SessionTest {
 
   @Test
   void local_session_runs_commands_and_closes() {
-    try (LocalSession local =
-        server.service().openLocal(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))) {
+    try (CommandSession local =
+        server
+            .redis()
+            .openCommands(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), null)) {
       assertEquals(Reply.ONE, local.execute(Args.of("INCR", "n")).join());
       assertEquals(Reply.OK, local.execute(Args.of("QUIT")).join());
       assertInstanceOf(Reply.Failure.class, local.execute(Args.of("PING")).join());

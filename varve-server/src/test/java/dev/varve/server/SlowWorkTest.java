@@ -77,7 +77,7 @@ class SlowWorkTest {
       script.send(
           "eval \"redis.call('mset', KEYS[1], 'new', 'undeclared', 'new') while true do end\" 1"
               + " own");
-      TestServer.await(() -> server.service().isRunningScript());
+      TestServer.await(() -> server.redis().isRunningScript());
       waiter.send("get own");
       reader.expect("mget other undeclared", "[old, old]");
       reader.expect("script kill", "OK");
@@ -101,7 +101,7 @@ class SlowWorkTest {
       popper.send("blmove queue read left left 0");
       TestServer.await(() -> server.service().stats().blockedClients.get() == 1);
       script.send("eval \"redis.call('get', 'read') while true do redis.call('time') end\" 1 own");
-      TestServer.await(() -> server.service().isRunningScript());
+      TestServer.await(() -> server.redis().isRunningScript());
       server.sendAndAwaitArrival(waiters.get(0), "incr own");
       server.sendAndAwaitArrival(waiters.get(1), "incr read");
       server.sendAndAwaitArrival(waiters.get(2), "lpush queue a");
@@ -155,7 +155,7 @@ class SlowWorkTest {
       // While the shard is held, the write and the script queue up for one batch.
       CompletableFuture<Boolean> held = new CompletableFuture<>();
       CompletableFuture<Boolean> released = new CompletableFuture<>();
-      var _ = server.service().readDatabases(_ -> held.complete(true) && released.join());
+      var _ = server.redis().readDatabases(_ -> held.complete(true) && released.join());
       try {
         held.join();
         server.sendAndAwaitArrival(writer, "client reply skip", "set k new");
@@ -163,7 +163,7 @@ class SlowWorkTest {
       } finally {
         released.complete(true);
       }
-      TestServer.await(() -> server.service().isRunningScript());
+      TestServer.await(() -> server.redis().isRunningScript());
       server.sendAndAwaitArrival(writer, "get k");
       other.expect("exists none", "0");
       other.expect("script kill", "OK");

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.InlineWords;
 import dev.varve.server.redis.client.RespClient;
-import dev.varve.server.redis.wire.InlineWords;
 import dev.varve.server.reply.Reply;
 import java.io.EOFException;
 import java.io.IOException;

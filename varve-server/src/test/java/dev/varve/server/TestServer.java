@@ -7,7 +7,8 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.config.ServerConfig;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
+import dev.varve.server.service.Service;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.Committer;
 import dev.varve.server.writepath.LocalCommitter;
@@ -59,6 +60,10 @@ public final class TestServer implements AutoCloseable {
       config = config.with(parts[0], parts[1]);
     }
     return config;
+  }
+
+  public RedisService redis() {
+    return server.redis();
   }
 
   public Service service() {

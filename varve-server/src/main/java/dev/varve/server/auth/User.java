@@ -221,4 +221,13 @@ public final class User {
     selectors.stream().skip(1).forEach(selector -> rules.add("(" + selector.rules() + ")"));
     return rules;
   }
+
+  /// Returns whether a login that was checked against `checked` no longer holds for the user as it
+  /// is `now`: it was deleted, its flags have changed or it has lost a password.
+  public static boolean isRevoked(@Nullable User checked, @Nullable User now) {
+    return checked == null
+        || now == null
+        || !now.flags().equals(checked.flags())
+        || !now.passwordHashes().containsAll(checked.passwordHashes());
+  }
 }

@@ -1,12 +1,10 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.ExternalSession;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.Principal;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -18,7 +16,7 @@ import java.util.function.Function;
 ///
 /// @threads safe
 final class BrowserClient<T> {
-  private final ExternalSession connection;
+  private final SqlConnection connection;
   private final T resource;
 
   /// Completes when the client is closed, which the server may do before it is open.
@@ -30,14 +28,13 @@ final class BrowserClient<T> {
   BrowserClient(
       Service service,
       Identity user,
-      InetSocketAddress remote,
+      Peer peer,
       String library,
       Function<Principal, T> open,
       Consumer<T> interrupt,
       Consumer<T> release) {
-    InetSocketAddress local = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try {
-      connection = new ExternalSession(service, remote, local, this::close, this::close);
+      connection = peer.connect(this::close);
     } catch (CommandException full) {
       throw new Rejection(503, String.valueOf(full.getMessage()));
     }
@@ -55,7 +52,7 @@ final class BrowserClient<T> {
           interrupt.accept(resource);
           Runnable cleanup =
               () -> {
-                try (ExternalSession _ = connection) {
+                try (SqlConnection _ = connection) {
                   release.accept(resource);
                 }
               };
@@ -73,7 +70,7 @@ final class BrowserClient<T> {
     return resource;
   }
 
-  ExternalSession connection() {
+  SqlConnection connection() {
     return connection;
   }
 

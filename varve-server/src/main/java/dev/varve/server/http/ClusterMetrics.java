@@ -3,7 +3,7 @@ package dev.varve.server.http;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.cluster.SiteStatus;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 
 /// The metrics of replicas, shards, migrations and sites, as this node knows them.
 final class ClusterMetrics {

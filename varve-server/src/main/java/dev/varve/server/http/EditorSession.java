@@ -1,8 +1,8 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.ExternalSession;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.login.SqlConnection;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.catalog.Oids;
 import dev.varve.sql.plan.ResultColumn;
@@ -16,7 +16,6 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Values;
 import dev.varve.sql.wire.Tags;
 import dev.varve.sql.wire.TextSize;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,7 +35,7 @@ final class EditorSession implements Leases.Resource {
   private static final int MESSAGES_MAX = 200;
 
   private final BrowserClient<SqlClient> client;
-  private final ExternalSession connection;
+  private final SqlConnection connection;
   private final SqlClient sql;
   private final boolean recorded;
   private volatile boolean cancelled;
@@ -49,15 +48,14 @@ final class EditorSession implements Leases.Resource {
   private String statement = "";
 
   /// @param recorded whether statements count in the statistics and the slow log
-  EditorSession(
-      Service service, Identity user, InetSocketAddress remote, String database, boolean recorded) {
+  EditorSession(Service service, Identity user, Peer peer, String database, boolean recorded) {
     this.recorded = recorded;
     try {
       client =
           new BrowserClient<>(
               service,
               user,
-              remote,
+              peer,
               "workbench",
               service.sql()::connect,
               SqlClient::abort,

@@ -4,9 +4,10 @@ import dev.varve.server.forward.Frames;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnel;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.login.Identity;
 import dev.varve.server.reply.Packet;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.SessionState;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -18,12 +19,14 @@ import java.util.function.BiFunction;
 
 /// Passes the requests of the SQL editor, uploads and the line protocol to the leader, which holds
 /// their sessions. The client's node checks the credentials, and sends only the user's name.
-record ForwardedRequests(Service service) {
+final class ForwardedRequests {
   private static final System.Logger LOG = System.getLogger(ForwardedRequests.class.getName());
   private static final List<String> HEADERS = List.of("Content-Type", "Upload-Id", "Upload-Offset");
 
+  private ForwardedRequests() {}
+
   /// Returns the leader's response.
-  Response forward(Peer peer, Request request) {
+  static Response forward(Service service, Peer peer, Request request) {
     Packet opening = new Packet().text(peer.identifyOnce(request).name());
     SessionState.write(opening, peer.remote());
     Tunnel tunnel = service.sql().forward(Tunnels.Kind.HTTP, opening.toBytes());
@@ -31,9 +34,7 @@ record ForwardedRequests(Service service) {
       throw new Rejection(
           503, "the request had no effect: this node reaches no leader that serves HTTP");
     }
-    // Only writes have a query, and a leader of release 0.2.0 would take one as part of the path.
-    String query = WriteApi.PATHS.contains(request.path()) ? "?" + request.query() : "";
-    Packet out = new Packet().text(request.path() + query);
+    Packet out = new Packet().text(request.path() + "?" + request.query());
     HEADERS.forEach(name -> out.text(request.header(name)));
     try (tunnel) {
       return peer.cancellable(tunnel::close, () -> exchange(tunnel, out.bytes(request.body())));
@@ -51,7 +52,12 @@ record ForwardedRequests(Service service) {
   }
 
   /// Answers one request of another node's client. Blocks.
-  void serve(ServedTunnel tunnel, Tokens tokens, BiFunction<Peer, Request, Response> handler) {
+  static void serve(
+      Service service,
+      Clients clients,
+      ServedTunnel tunnel,
+      Tokens tokens,
+      BiFunction<Peer, Request, Response> handler) {
     try (tunnel) {
       Packet.Reader opening = new Packet.Reader(tunnel.opening());
       Identity user = Identity.find(service, opening.text()).join().orElse(null);
@@ -62,7 +68,7 @@ record ForwardedRequests(Service service) {
       HEADERS.forEach(name -> headers.set(name, in.text()));
       Response response = Response.text(401, "the login has ended; sign in again");
       if (user != null) {
-        Peer peer = new Peer(service, tokens, remote, user);
+        Peer peer = new Peer(service, clients, tokens, remote, user);
         tunnel.onAbandon(peer::disconnected);
         response = handler.apply(peer, Request.of("POST", path, headers, in.bytes()));
       }

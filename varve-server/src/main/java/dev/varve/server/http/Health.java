@@ -3,11 +3,12 @@ package dev.varve.server.http;
 import dev.varve.server.cluster.ReplicaStatus;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ final class Health {
   private static final int SHARD_SECONDS = 5;
 
   private final Service service;
+  private final Supplier<List<Databases>> ownDatabases;
 
   /// Shared by concurrent requests, so that they cannot pile up tasks on a stalled shard.
   private @Nullable CompletableFuture<Counts> reading;
@@ -40,7 +42,8 @@ final class Health {
     }
   }
 
-  Health(Service service) {
+  Health(Service service, Supplier<List<Databases>> ownDatabases) {
+    this.ownDatabases = ownDatabases;
     this.service = service;
   }
 
@@ -106,7 +109,7 @@ final class Health {
 
   private synchronized CompletableFuture<Counts> read() {
     if (reading == null || reading.isDone()) {
-      reading = service.readDatabases(_ -> Counts.of(service.ownDatabases()));
+      reading = service.shard.call(() -> Counts.of(ownDatabases.get()));
     }
     return reading;
   }

@@ -1,7 +1,7 @@
 package dev.varve.server.http;
 
 import dev.varve.kv.StoreStats;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -4,8 +4,10 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
+import dev.varve.server.datatype.Databases;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.service.Service;
 import dev.varve.server.socket.EventLoops;
 import dev.varve.sql.monitor.PeriodicTask;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Accepts HTTP connections on an event loop of its own, so that they cannot delay Redis clients.
 public final class HttpListener implements AutoCloseable {
@@ -43,9 +46,11 @@ public final class HttpListener implements AutoCloseable {
   private final List<InetAddress> peers = new ArrayList<>();
 
   /// Binds the configured address, or throws [UsageException].
-  public HttpListener(Service service) {
+  ///
+  /// @param ownDatabases returns, on the shard's thread, the databases whose keys the metrics count
+  public HttpListener(Service service, Clients clients, Supplier<List<Databases>> ownDatabases) {
 
-    routes = new Routes(service);
+    routes = new Routes(service, clients, new Health(service, ownDatabases));
     loop =
         EventLoops.create(
             1, service.vitals().watching(new DefaultThreadFactory("varve-http"), () -> stopping));

@@ -1,6 +1,6 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.Identity;
+import dev.varve.server.login.Identity;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.varve.server.http;
 
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 import dev.varve.server.stats.CommandStats;
 import dev.varve.server.stats.LatencyHistogram;
 import dev.varve.server.stats.ServerStats;

@@ -3,7 +3,7 @@ package dev.varve.server.http;
 import dev.varve.kv.VarveException;
 import dev.varve.server.config.Setting;
 import dev.varve.server.maintenance.Maintenance;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.session.Supervision;

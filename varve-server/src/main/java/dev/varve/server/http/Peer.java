@@ -4,11 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.LocalSession;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.login.CommandSession;
+import dev.varve.server.login.Identity;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.service.Service;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.MessageDigest;
 import java.util.Base64;
@@ -27,6 +30,7 @@ final class Peer {
   private static final long GRANT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Service service;
+  private final Clients clients;
   private final Tokens tokens;
   private final InetSocketAddress remote;
   private volatile @Nullable Runnable cancel;
@@ -43,15 +47,27 @@ final class Peer {
   /// The user, if another node has checked the credentials.
   private final @Nullable Identity forwarded;
 
-  Peer(Service service, Tokens tokens, InetSocketAddress remote, @Nullable Identity forwarded) {
+  Peer(
+      Service service,
+      Clients clients,
+      Tokens tokens,
+      InetSocketAddress remote,
+      @Nullable Identity forwarded) {
     this.forwarded = forwarded;
     this.service = service;
+    this.clients = clients;
     this.tokens = tokens;
     this.remote = remote;
   }
 
   InetSocketAddress remote() {
     return remote;
+  }
+
+  /// Lists a SQL client with this one's address. Throws `CommandException` if there are too many.
+  SqlConnection connect(Runnable close) {
+    InetSocketAddress local = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    return new SqlConnection(service, clients, remote, local, close, close);
   }
 
   /// Ends a running command, so that a blocked one takes no element that nobody would receive.
@@ -126,8 +142,7 @@ final class Peer {
   /// Opens a session as the request's user and gives `work` a function that runs commands in it.
   <T> T withSession(Request request, Function<Function<Args, Reply>, T> work) {
     Identity known = tokenUser(request);
-    try (LocalSession session =
-        known == null ? service.openLocal(remote) : service.openLocal(remote, known)) {
+    try (CommandSession session = clients.openCommands(remote, known)) {
       return cancellable(
           session::close,
           () -> {

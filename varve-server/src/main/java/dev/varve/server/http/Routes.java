@@ -5,8 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.login.Identity;
+import dev.varve.server.service.Service;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -40,6 +41,7 @@ final class Routes {
   final WriteApi writes;
 
   private final Service service;
+  private final Clients clients;
   private final Health health;
   private final History history;
   private final Tokens tokens = new Tokens(System::nanoTime);
@@ -48,9 +50,10 @@ final class Routes {
   private final Set<String> hostNames = new HashSet<>();
   private final boolean loopback;
 
-  Routes(Service service) {
+  Routes(Service service, Clients clients, Health health) {
     this.service = service;
-    health = new Health(service);
+    this.clients = clients;
+    this.health = health;
     history = new History(service);
     sql = new SqlApi(service);
     uploads = new UploadApi(service);
@@ -62,7 +65,7 @@ final class Routes {
   }
 
   Peer newPeer(InetSocketAddress remote) {
-    return new Peer(service, tokens, remote, null);
+    return new Peer(service, clients, tokens, remote, null);
   }
 
   /// Returns whether the request runs until it is done or cancelled, without a deadline.
@@ -94,8 +97,12 @@ final class Routes {
 
   /// Answers a request that another node has forwarded.
   void serve(ServedTunnel tunnel) {
-    new ForwardedRequests(service)
-        .serve(tunnel, tokens, (peer, request) -> guarded(() -> routeSql(peer, request)));
+    ForwardedRequests.serve(
+        service,
+        clients,
+        tunnel,
+        tokens,
+        (peer, request) -> guarded(() -> routeSql(peer, request)));
   }
 
   private interface Route {
@@ -145,7 +152,7 @@ final class Routes {
     }
     if (SQL.matcher(path).matches()) {
       return service.sql().forwards()
-          ? new ForwardedRequests(service).forward(peer, request)
+          ? ForwardedRequests.forward(service, peer, request)
           : routeSql(peer, request);
     }
     return switch (path) {

@@ -1,7 +1,7 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.service.Service;
 import dev.varve.sql.syntax.Parser;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
@@ -32,8 +32,7 @@ final class SqlApi {
         sessions.open(
             user,
             id,
-            () ->
-                new EditorSession(service, user, peer.remote(), database(body), !isOwnQuery(body)));
+            () -> new EditorSession(service, user, peer, database(body), !isOwnQuery(body)));
       }
     }
     return reply(peer, user, body, session -> session.run(script));

@@ -2,7 +2,7 @@ package dev.varve.server.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import dev.varve.server.redis.session.Identity;
+import dev.varve.server.login.Identity;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;

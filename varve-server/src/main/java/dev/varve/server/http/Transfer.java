@@ -1,11 +1,10 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.FileLoader;
 import dev.varve.server.sql.Upload;
 import dev.varve.sql.type.SqlException;
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ final class Transfer implements Leases.Resource {
   private long received;
   private volatile Progress progress = new Progress("", "", 0, -1);
 
-  Transfer(Service service, Identity user, InetSocketAddress remote, String name, long size) {
+  Transfer(Service service, Identity user, Peer peer, String name, long size) {
     if (!Upload.isAvailable()) {
       throw new Rejection(501, "this server loads no files; start it with 'varve serve'");
     }
@@ -38,7 +37,7 @@ final class Transfer implements Leases.Resource {
         new BrowserClient<>(
             service,
             user,
-            remote,
+            peer,
             "workbench",
             principal -> new Upload(service.sql(), principal, name),
             Upload::cancel,

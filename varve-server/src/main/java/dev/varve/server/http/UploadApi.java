@@ -1,7 +1,7 @@
 package dev.varve.server.http;
 
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.service.Service;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
@@ -56,7 +56,7 @@ final class UploadApi {
       case "" -> {
         String name = body.required("name").asString();
         long size = body.required("size").asLong();
-        transfers.open(user, id, () -> new Transfer(service, user, peer.remote(), name, size));
+        transfers.open(user, id, () -> new Transfer(service, user, peer, name, size));
       }
       case "/preview" -> {
         return read(peer, user, body, Transfer::preview);

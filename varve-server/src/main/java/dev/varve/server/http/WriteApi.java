@@ -7,8 +7,8 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.http.influx.ArrivalTimes;
 import dev.varve.server.http.influx.LineProtocol;
 import dev.varve.server.http.influx.SetupQuery;
-import dev.varve.server.redis.session.Identity;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Identity;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.SeriesClient;
 import dev.varve.sql.ingest.SeriesWriter;
 import dev.varve.sql.syntax.Parser;
@@ -80,7 +80,7 @@ final class WriteApi {
     try {
       Request plain = normalize(request);
       return service.sql().forwards()
-          ? new ForwardedRequests(service).forward(peer, plain)
+          ? ForwardedRequests.forward(service, peer, plain)
           : handleForwarded(peer, plain);
     } catch (Rejection e) {
       return failure(e);
@@ -291,7 +291,7 @@ final class WriteApi {
         new BrowserClient<>(
             service,
             user,
-            peer.remote(),
+            peer,
             "influx",
             principal -> new SeriesClient(service.sql(), principal),
             SeriesClient::abort,

@@ -8,7 +8,7 @@ import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Scram;
 import dev.varve.server.auth.User;
 import dev.varve.server.config.ServerConfig;
-import dev.varve.server.redis.session.ExternalSession;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.ScramVerifier;
 import dev.varve.sql.type.Names;
@@ -30,7 +30,7 @@ record Login(String given, MessageReader in, MessageWriter out) {
   ///
   /// @param certified the user that the client's certificate names, or null
   void authenticate(
-      ExternalSession session,
+      SqlConnection session,
       ServerConfig config,
       byte @Nullable [] certificateHash,
       @Nullable String certified)

@@ -9,10 +9,11 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnel;
-import dev.varve.server.redis.session.ExternalSession;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.SessionState;
 import dev.varve.server.sql.SqlClient;
 import dev.varve.sql.monitor.Incident;
@@ -56,6 +57,7 @@ final class PgConnection {
   private volatile byte @Nullable [] key;
 
   private final Service service;
+  private final Clients clients;
   private final Socket socket;
   private final @Nullable Tls tls;
   private final Consumer<byte[]> canceller;
@@ -76,9 +78,15 @@ final class PgConnection {
   private final Timeouts timeouts = new Timeouts();
   private final Liveness liveness;
 
-  PgConnection(Service service, Socket socket, @Nullable Tls tls, Consumer<byte[]> canceller)
+  PgConnection(
+      Service service,
+      Clients clients,
+      Socket socket,
+      @Nullable Tls tls,
+      Consumer<byte[]> canceller)
       throws IOException {
     this.service = service;
+    this.clients = clients;
     this.socket = socket;
     this.tls = tls;
 
@@ -201,9 +209,10 @@ final class PgConnection {
           SqlState.INVALID_AUTHORIZATION_SPECIFICATION,
           "this server requires TLS; use sslmode=verify-full or require");
     }
-    try (ExternalSession session =
-        new ExternalSession(
+    try (SqlConnection session =
+        new SqlConnection(
             service,
+            clients,
             (InetSocketAddress) socket.getRemoteSocketAddress(),
             (InetSocketAddress) socket.getLocalSocketAddress(),
             this::stop,
@@ -220,8 +229,7 @@ final class PgConnection {
     }
   }
 
-  private Handover.@Nullable Moved serve(ExternalSession session, Startup login)
-      throws IOException {
+  private Handover.@Nullable Moved serve(SqlConnection session, Startup login) throws IOException {
     try (SqlClient opened = service.sql().connect(session.principal())) {
       attach(
           opened,
@@ -260,8 +268,9 @@ final class PgConnection {
   private void resume(ServedTunnel from) throws IOException {
     Packet.Reader opening = new Packet.Reader(from.opening());
     SessionState state = SessionState.read(opening);
-    try (ExternalSession session =
-        new ExternalSession(service, state.remote(), state.local(), this::stop, this::abort)) {
+    try (SqlConnection session =
+        new SqlConnection(
+            service, clients, state.remote(), state.local(), this::stop, this::abort)) {
       session.assume(state, "postgresql");
       try (SqlClient opened = service.sql().resume(session.principal(), state)) {
         attach(opened, state.remote(), state.local());
@@ -281,7 +290,7 @@ final class PgConnection {
     opened.activity().connected(remote, local, () -> stop(opened.brokenReason()));
   }
 
-  private Backend backend(ExternalSession session, SqlClient opened, Handover handover) {
+  private Backend backend(SqlConnection session, SqlClient opened, Handover handover) {
     opened.movesTransactions(true);
     in.allow(service.config().number(Setting.MAX_REQUEST), session::charge);
     out.guard(

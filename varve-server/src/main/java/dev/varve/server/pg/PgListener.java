@@ -6,7 +6,8 @@ import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.login.Clients;
+import dev.varve.server.service.Service;
 import dev.varve.server.socket.SocketListener;
 import dev.varve.server.socket.UnixSocket;
 import dev.varve.server.sql.SqlService;
@@ -44,6 +45,7 @@ public final class PgListener implements AutoCloseable {
   private static final int SPARE_CONNECTIONS = 128;
 
   private final Service service;
+  private final Clients clients;
 
   private @Nullable ServerSocket listener;
   private @Nullable Thread acceptor;
@@ -57,8 +59,9 @@ public final class PgListener implements AutoCloseable {
           Thread.ofPlatform().name("varve-pg-timer").factory());
 
   /// Binds the configured address and socket, or throws [UsageException].
-  public PgListener(Service service) {
+  public PgListener(Service service, Clients clients) {
     this.service = service;
+    this.clients = clients;
     ServerConfig config = service.config();
 
     try {
@@ -152,7 +155,7 @@ public final class PgListener implements AutoCloseable {
         socket.close();
         return;
       }
-      PgConnection connection = new PgConnection(service, socket, tls, this::cancel);
+      PgConnection connection = new PgConnection(service, clients, socket, tls, this::cancel);
       connections.put(socket, connection);
       threads.execute(() -> {
         try {

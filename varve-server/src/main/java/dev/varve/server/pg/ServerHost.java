@@ -2,9 +2,9 @@ package dev.varve.server.pg;
 
 import dev.varve.kv.Store;
 import dev.varve.server.config.Setting;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.server.pg.arrow.ArrowWriter;
-import dev.varve.server.redis.session.ExternalSession;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.service.Service;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.sql.wire.ArrowFormat;
 import dev.varve.sql.wire.Host;
@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the server's limits and statistics to one connection.
-record ServerHost(Service service, ExternalSession session) implements Host {
+record ServerHost(Service service, SqlConnection session) implements Host {
   @Override
   public Executor workers() {
     return service.sql().workers();

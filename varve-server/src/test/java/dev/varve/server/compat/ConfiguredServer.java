@@ -17,7 +17,6 @@ import dev.varve.server.command.Flag;
 import dev.varve.server.compat.RedisScript.Step;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.redis.data.DataCommands;
-import dev.varve.server.redis.session.Shards;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.LocalCommitter;
@@ -103,7 +102,7 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
             store, new LocalCommitter(store), chosen, "http-port=off", "backup-dir=" + backups);
     // A busy machine must not change the path of a read: no read takes time, and none was slow
     // lately.
-    Shards.of(started.service()).timeReadsWith(() -> Long.MAX_VALUE / 2);
+    started.service().shard.timeReadsWith(() -> Long.MAX_VALUE / 2);
     return started;
   }
 
@@ -152,7 +151,7 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
   void afterWrite() {
     switch (configuration) {
       case MAINTENANCE, MINIMUM ->
-          maintenance.add(server.service().readDatabases(ConfiguredServer::maintain));
+          maintenance.add(server.redis().readDatabases(ConfiguredServer::maintain));
       case SSTABLES, BTREE -> {
         server.store.flush();
         largestFileBytes = Math.max(largestFileBytes, parts().stats().fileBytes());

@@ -5,10 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.server.TestServer;
+import dev.varve.server.command.InlineWords;
 import dev.varve.server.compat.RedisScript.Marker;
 import dev.varve.server.compat.RedisScript.Step;
 import dev.varve.server.compat.ScriptConnection.Value;
-import dev.varve.server.redis.wire.InlineWords;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

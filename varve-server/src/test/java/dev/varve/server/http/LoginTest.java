@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestClient;
 import dev.varve.server.TestServer;
-import dev.varve.server.redis.session.Identity;
+import dev.varve.server.login.Identity;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;

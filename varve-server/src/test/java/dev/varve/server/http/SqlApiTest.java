@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestServer;
-import dev.varve.server.redis.session.Identity;
+import dev.varve.server.login.Identity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -8,11 +8,11 @@ import dev.varve.server.command.Category;
 import dev.varve.server.command.Fields;
 import dev.varve.server.command.Keys;
 import dev.varve.server.command.Texts;
+import dev.varve.server.login.SqlPrincipal;
 import dev.varve.server.redis.session.Call;
 import dev.varve.server.redis.session.ClientSession;
 import dev.varve.server.redis.session.CommandTable;
-import dev.varve.server.redis.session.Service;
-import dev.varve.server.redis.session.SqlPrincipal;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.writepath.NotCommittedException;
@@ -122,7 +122,7 @@ final class AclCommands {
   }
 
   static Reply setUser(Call call, String name, List<String> rules) {
-    Service service = call.service;
+    RedisService service = call.service;
     Supplier<List<String>> hashing = service.users.hashing(name, rules);
     boolean existed = service.users.find(name) != null;
     return call.offload(
@@ -131,7 +131,7 @@ final class AclCommands {
           if (!existed) {
             service.sql.retire(SqlPrincipal.sqlName(name));
           }
-          return CompletableFuture.supplyAsync(hashing, service.passwordWorker).join();
+          return CompletableFuture.supplyAsync(hashing, service.server.passwordWorker).join();
         },
         hashed -> {
           if (existed && service.users.find(name) == null) {

@@ -9,8 +9,8 @@ import dev.varve.server.redis.dump.RdbWriter;
 import dev.varve.server.redis.script.StoredLibraries;
 import dev.varve.server.redis.session.Call;
 import dev.varve.server.redis.session.CommandTable;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.redis.session.ReplyStream;
-import dev.varve.server.redis.session.Service;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.HexFormat;
@@ -73,7 +73,7 @@ final class Export implements Listing.Source {
   }
 
   private static Reply start(Call call) {
-    Service service = call.service;
+    RedisService service = call.service;
     if (!call.session.takesMarkedFile || !call.mayStream) {
       throw CommandException.error(
           "SYNC needs REPLCONF capa eof; use valkey-cli --rdb or redis-cli --rdb");

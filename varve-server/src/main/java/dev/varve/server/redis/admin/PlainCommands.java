@@ -161,7 +161,7 @@ final class PlainCommands {
     return offload(
         call,
         () -> {
-          Cluster cluster = call.service.cluster();
+          Cluster cluster = call.service.server.cluster();
           if (cluster != null && store.findKeyspace(name).isEmpty()) {
             cluster.createKeyspace(name, wanted);
           }

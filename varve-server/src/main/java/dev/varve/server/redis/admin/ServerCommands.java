@@ -14,7 +14,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.redis.session.Call;
 import dev.varve.server.redis.session.CommandTable;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.time.Instant;
@@ -170,7 +170,7 @@ final class ServerCommands {
     var _ = Texts.timeoutMillis(args, 3);
     Durability durability = call.service.store().options().durability();
     boolean synced =
-        call.service.cluster() != null
+        call.service.server.cluster() != null
             || durability == Durability.SYNC
             || durability == Durability.GROUP;
     boolean syncs = !synced && wanted && !call.inTransaction;
@@ -216,7 +216,7 @@ final class ServerCommands {
   }
 
   /// Returns our settings, and the Redis settings that tools ask for as they apply to Varve.
-  private static Map<String, String> settings(Service service, Hints hints) {
+  private static Map<String, String> settings(RedisService service, Hints hints) {
     ServerConfig config = service.config();
     Map<String, String> values = new TreeMap<>();
     for (Setting setting :

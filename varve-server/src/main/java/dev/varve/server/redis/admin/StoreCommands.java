@@ -21,7 +21,7 @@ import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.redis.session.Call;
 import dev.varve.server.redis.session.CommandTable;
 import dev.varve.server.redis.session.Pager;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.TableCheck;
@@ -91,7 +91,8 @@ final class StoreCommands {
                 call.service.readWorkers,
                 () ->
                     Texts.json(
-                        BackupListing.of(call.service.maintenance(), call.service.config()))));
+                        BackupListing.of(
+                            call.service.server.maintenance(), call.service.config()))));
     table.add(
         "varve|keyid",
         2,
@@ -108,7 +109,8 @@ final class StoreCommands {
         "Switches this node to the current key of its key file or provider, and returns the key's"
             + " id.",
         (call, _) ->
-            call.offload(call.service.maintenance(), () -> Reply.bulk(rotateKey(call.service))));
+            call.offload(
+                call.service.server.maintenance(), () -> Reply.bulk(rotateKey(call.service))));
     table.add(
         "varve|changes after [CONSUMER name] [KEYSPACE name ...]",
         -3,
@@ -190,7 +192,7 @@ final class StoreCommands {
   }
 
   private static Reply verify(Call call, Args args) {
-    Maintenance maintenance = call.service.maintenance();
+    Maintenance maintenance = call.service.server.maintenance();
     if (args.size() == 3 && args.is(2, "tables")) {
       return call.offload(maintenance, () -> Texts.json(TableCheck.run(call.service.sql)));
     }
@@ -202,12 +204,12 @@ final class StoreCommands {
     Set<String> flags = flags(args, 3, "full", "every-commit");
     BackupOptions options =
         new BackupOptions(flags.contains("full"), flags.contains("every-commit"));
-    Maintenance maintenance = call.service.maintenance();
+    Maintenance maintenance = call.service.server.maintenance();
     return call.offload(maintenance, () -> Texts.json(maintenance.backup(args.text(2), options)));
   }
 
-  private static String rotateKey(Service service) {
-    Cluster cluster = service.cluster();
+  private static String rotateKey(RedisService service) {
+    Cluster cluster = service.server.cluster();
     return cluster == null ? service.store().rotateKey() : cluster.rotateKey();
   }
 

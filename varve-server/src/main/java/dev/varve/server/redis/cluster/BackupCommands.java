@@ -56,7 +56,7 @@ final class BackupCommands {
   /// Runs `work` after any other backup, check, prune or recovery.
   private static Reply inTurn(Call call, Function<ShardBackups, Reply> work) {
     ShardBackups backups = ClusterCommands.cluster(call).backups();
-    return call.offload(call.service.maintenance(), () -> work.apply(backups));
+    return call.offload(call.service.server.maintenance(), () -> work.apply(backups));
   }
 
   private static Reply list(Call call, Args args) {

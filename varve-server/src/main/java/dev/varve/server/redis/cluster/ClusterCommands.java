@@ -97,7 +97,7 @@ public final class ClusterCommands {
           Cluster cluster = cluster(call);
           int shard = args.size() == 2 ? 0 : (int) args.between(2, 0, Integer.MAX_VALUE);
           return call.offload(
-              call.service.maintenance(),
+              call.service.server.maintenance(),
               () -> cluster.checksums(shard),
               ClusterCommands::checksums);
         });
@@ -255,7 +255,7 @@ public final class ClusterCommands {
   }
 
   static Cluster cluster(Call call) {
-    Cluster cluster = call.service.cluster();
+    Cluster cluster = call.service.server.cluster();
     if (cluster == null) {
       throw CommandException.error("This instance has cluster support disabled");
     }

@@ -5,7 +5,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.config.Setting;
 import dev.varve.server.redis.session.ClientSession;
 import dev.varve.server.redis.session.Output;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.redis.session.Transport;
 import dev.varve.server.redis.wire.ReplyEncoder;
 import dev.varve.server.redis.wire.RequestParser;
@@ -64,7 +64,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private boolean answeredReads;
 
   Connection(
-      Service service, DuplexChannel channel, InetSocketAddress remote, InetSocketAddress local) {
+      RedisService service,
+      DuplexChannel channel,
+      InetSocketAddress remote,
+      InetSocketAddress local) {
     this.channel = channel;
     securing = channel.pipeline().get(SslHandler.class) != null;
     this.round = Round.of(service, channel.eventLoop());

@@ -6,7 +6,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.server.auth.Tls;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.socket.EventLoops;
 import dev.varve.server.socket.KeepAlive;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class RespListener implements AutoCloseable {
   private static final int DRAIN_SECONDS = 5;
 
-  private final Service service;
+  private final RedisService service;
   private final EventLoopGroup loops;
   private final ChannelGroup connections = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
   private @Nullable Channel listener;
@@ -45,7 +45,7 @@ public final class RespListener implements AutoCloseable {
   private volatile boolean stopping;
 
   /// Binds the configured address and socket, or throws [UsageException].
-  public RespListener(Service service) {
+  public RespListener(RedisService service) {
     this.service = service;
     ServerConfig config = service.config();
 
@@ -53,7 +53,10 @@ public final class RespListener implements AutoCloseable {
     loops =
         EventLoops.create(
             threads,
-            service.vitals().watching(new DefaultThreadFactory("varve-resp"), () -> stopping));
+            service
+                .server
+                .vitals()
+                .watching(new DefaultThreadFactory("varve-resp"), () -> stopping));
     try {
       if (!config.text(Setting.PORT).equals("off")) {
         listen(config);
@@ -62,7 +65,7 @@ public final class RespListener implements AutoCloseable {
       if (file != null) {
         socket =
             new SocketListener(file, (int) config.number(Setting.SOCKET_MODE), port(), this::adopt);
-        service.vitals().watch("varve-socket", socket::hasCrashed);
+        service.server.vitals().watch("varve-socket", socket::hasCrashed);
       }
     } catch (RuntimeException e) {
       stopLoops();
@@ -88,7 +91,7 @@ public final class RespListener implements AutoCloseable {
                         channel,
                         channel.remoteAddress(),
                         channel.localAddress(),
-                        service.admin().tls());
+                        service.server.admin().tls());
                   }
                 })
             .bind(config.bindAddress(), (int) config.number(Setting.PORT))

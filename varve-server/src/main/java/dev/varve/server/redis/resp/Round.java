@@ -3,7 +3,7 @@ package dev.varve.server.redis.resp;
 import dev.varve.server.command.Args;
 import dev.varve.server.redis.session.ClientSession;
 import dev.varve.server.redis.session.ParallelReader;
-import dev.varve.server.redis.session.Service;
+import dev.varve.server.redis.session.RedisService;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Deque;
@@ -22,21 +22,21 @@ final class Round {
   final byte[] scratch = new byte[16 << 10];
 
   private final ParallelReader reader;
-  private final Service service;
+  private final RedisService service;
   private final EventLoop loop;
   private final Queue<Connection> unflushed = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean endScheduled = new AtomicBoolean();
   private final Runnable end = this::end;
   private boolean evaluated;
 
-  private Round(Service service, EventLoop loop) {
+  private Round(RedisService service, EventLoop loop) {
     this.service = service;
     this.loop = loop;
     reader = new ParallelReader(service);
   }
 
   /// Returns the instance of `loop`, which must be the calling thread.
-  static Round of(Service service, EventLoop loop) {
+  static Round of(RedisService service, EventLoop loop) {
     Round round = CURRENT.getIfExists();
     if (round == null) {
       round = new Round(service, loop);

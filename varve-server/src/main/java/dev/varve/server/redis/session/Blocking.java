@@ -23,7 +23,7 @@ final class Blocking {
   /// @param deadline in milliseconds since this object was created
   record Wait(Call call, long deadline) {}
 
-  private final Service service;
+  private final RedisService service;
   private final long createdAt = System.nanoTime();
   private final SessionIndex<DatabaseKey> waiters = new SessionIndex<>(DatabaseKey::heapBytes);
   private final NavigableSet<Wait> byDeadline =
@@ -37,7 +37,7 @@ final class Blocking {
   /// The databases in which a session has ever waited.
   private final BitSet databases = new BitSet();
 
-  Blocking(Service service) {
+  Blocking(RedisService service) {
     this.service = service;
   }
 

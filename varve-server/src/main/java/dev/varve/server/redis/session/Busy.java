@@ -33,14 +33,14 @@ final class Busy {
   /// Connections that wait for the shard's thread to register them. Any thread may add one.
   final Queue<ClientSession> arriving = new ConcurrentLinkedQueue<>();
 
-  private final Service service;
+  private final RedisService service;
   private long servedAt = System.nanoTime();
   private long pauseNanos;
   private final Set<ClientSession> failed = new HashSet<>();
   private @Nullable FrozenView snapshot;
   private @Nullable Databases before;
 
-  Busy(Service service) {
+  Busy(RedisService service) {
     this.service = service;
   }
 

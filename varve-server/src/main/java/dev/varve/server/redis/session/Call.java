@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// One execution of a command.
 public final class Call implements Context {
   public final ClientSession session;
-  public final Service service;
+  public final RedisService service;
   final CommandTable.Entry entry;
   public final Args args;
 

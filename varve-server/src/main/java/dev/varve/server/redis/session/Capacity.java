@@ -20,7 +20,7 @@ final class Capacity {
   /// Under a lower limit not even the first key fits.
   private static final int KEY_BYTES_MIN = 11;
 
-  private final Service service;
+  private final RedisService service;
   private final Shard shard;
   private final Databases databases;
   private final Evictor evictor;
@@ -31,7 +31,7 @@ final class Capacity {
   private boolean full;
   private boolean failing;
 
-  Capacity(Service service, Shard shard, Databases databases) {
+  Capacity(RedisService service, Shard shard, Databases databases) {
     this.service = service;
     this.shard = shard;
     this.databases = databases;

@@ -6,6 +6,7 @@ import dev.varve.server.command.Texts;
 import dev.varve.server.datatype.DatabaseKey;
 import dev.varve.server.flow.Buffers;
 import dev.varve.server.flow.Flow;
+import dev.varve.server.login.Identity;
 import dev.varve.server.redis.transaction.Priority;
 import dev.varve.server.redis.wire.RequestParser;
 import dev.varve.server.reply.Reply;
@@ -43,7 +44,7 @@ public final class ClientSession {
   /// Requests that arrived together.
   private record Pipeline(Deque<Args> requests, long bytes, long receivedAt) {}
 
-  final Service service;
+  final RedisService service;
   final long id;
   final InetSocketAddress remote;
   final InetSocketAddress local;
@@ -141,7 +142,7 @@ public final class ClientSession {
   private boolean ended;
 
   ClientSession(
-      Service service,
+      RedisService service,
       long id,
       Transport transport,
       InetSocketAddress remote,
@@ -152,9 +153,10 @@ public final class ClientSession {
     this.remote = remote;
     this.local = local;
     this.account =
-        service.buffers.open(limit -> {
+        service.server.buffers.open(limit -> {
           service.stats().evictedClients.increment();
-          service.audit.record("limit", user, Texts.address(remote), limit.key(), "disconnected");
+          service.server.audit.record(
+              "limit", user, Texts.address(remote), limit.key(), "disconnected");
           logDisconnection(
               limit.key() + " is exceeded by its requests, unread replies or subscriptions");
           transport.abort();
@@ -219,7 +221,7 @@ public final class ClientSession {
   }
 
   /// Like [#schedule], but evaluates short commands on the calling thread if the shard is free. If
-  /// it returns true, the caller must call [Service#endRound] once it has no more input.
+  /// it returns true, the caller must call [RedisService#endRound] once it has no more input.
   public boolean evaluate() {
     if ((shardTurn != null && shardTurn.start())
         || (!slow && service.tryRunShort(() -> runTurn(true)))) {
@@ -272,7 +274,8 @@ public final class ClientSession {
     logOut();
     Identity known = transport.identity();
     if (known != null) {
-      var _ = known.applyTo(this);
+      loggedIn = known.holdsNow();
+      user = loggedIn ? known.storedName() : user;
     }
     flow.addInput(-OPENING);
     schedule();
@@ -657,6 +660,6 @@ public final class ClientSession {
   }
 
   public void audit(String event, String detail, String outcome) {
-    service.audit.record(event, user, Texts.address(remote), detail, outcome);
+    service.server.audit.record(event, user, Texts.address(remote), detail, outcome);
   }
 }

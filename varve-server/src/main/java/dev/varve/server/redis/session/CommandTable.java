@@ -116,6 +116,11 @@ public final class CommandTable {
     return entries().stream().<Command<?>>map(Entry::command).toList();
   }
 
+  /// Returns the counters of all commands, sorted by name.
+  public List<CommandStats> stats() {
+    return entries().stream().map(Entry::stats).toList();
+  }
+
   List<Entry> entries() {
     return List.copyOf(new TreeMap<>(entries).values());
   }

@@ -11,7 +11,6 @@ import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// The handshake, logins and other commands about the connection.
 final class ConnectionCommands {
@@ -114,14 +113,15 @@ final class ConnectionCommands {
   }
 
   private static Reply login(Call call, String name, byte[] password, Supplier<Reply> onSuccess) {
-    Service service = call.service;
+    RedisService service = call.service;
     ClientSession session = call.session;
     User user = service.users.find(name);
     return call.offload(
-        service.passwordWorker,
-        () -> service.logins.attempt(session.remote.getAddress(), name, user, password),
+        service.server.passwordWorker,
+        () -> service.server.logins.attempt(session.remote.getAddress(), name, user, password),
         outcome -> {
-          if (outcome != Logins.Outcome.ACCEPTED || isRevoked(user, service.users.find(name))) {
+          if (outcome != Logins.Outcome.ACCEPTED
+              || User.isRevoked(user, service.users.find(name))) {
             // An unknown name may be a password in the wrong place.
             return refuse(
                 session, user == null ? "(unknown)" : name, outcome == Logins.Outcome.LIMITED);
@@ -134,19 +134,11 @@ final class ConnectionCommands {
         });
   }
 
-  /// Returns whether a credential was withdrawn while the password was being checked.
-  static boolean isRevoked(@Nullable User checked, @Nullable User now) {
-    return checked == null
-        || now == null
-        || !now.flags().equals(checked.flags())
-        || !now.passwordHashes().containsAll(checked.passwordHashes());
-  }
-
   static Reply refuse(ClientSession session, String name, boolean limited) {
-    Service service = session.service;
+    RedisService service = session.service;
     service.stats().failedLogins.increment();
     service.denials.add(session, "auth", "AUTH", name);
-    service.audit.record(
+    service.server.audit.record(
         "login", name, Texts.address(session.remote), "", limited ? "limited" : "rejected");
     session.quitting = limited;
     if (limited) {

@@ -31,7 +31,7 @@ final class Dispatcher {
   private static final long CLOCK_NANOS = 20_000;
   private static final Reply QUEUED = new Reply.Simple("QUEUED");
 
-  private final Service service;
+  private final RedisService service;
   private final Lookups lookups;
   private final Set<ClientSession> paused = new HashSet<>();
   private long clockReadAt;
@@ -41,7 +41,7 @@ final class Dispatcher {
   private @Nullable ClientSession running;
 
   /// @param lookups the service's, or others for a shard's own evaluator
-  Dispatcher(Service service, Lookups lookups) {
+  Dispatcher(RedisService service, Lookups lookups) {
     this.service = service;
     this.lookups = lookups;
   }
@@ -430,7 +430,7 @@ final class Dispatcher {
             : String.join(" ", Texts.from(call.args, 0).stream().limit(words).toList());
     call.shard()
         .afterCommit(failure ->
-            service.audit.record(
+            service.server.audit.record(
                 "admin",
                 user,
                 Texts.address(call.session.remote),

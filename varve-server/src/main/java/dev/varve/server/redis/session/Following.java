@@ -34,14 +34,14 @@ public final class Following implements SourceLink.Destination {
       Set.of(
           "setex", "psetex", "expire", "pexpire", "xclaim", "xreadgroup", "xgroup|createconsumer");
 
-  private final Service service;
+  private final RedisService service;
   private final Bookmarks bookmarks;
   private volatile @Nullable SourceLink link;
 
   /// Runs the source's commands. It is no client, so no limit or permission applies.
   private @Nullable ClientSession session;
 
-  Following(Service service) {
+  Following(RedisService service) {
     this.service = service;
     bookmarks = new Bookmarks(service.shard.view());
     if (bookmarks.isImporting()) {

@@ -2,6 +2,7 @@ package dev.varve.server.redis.session;
 
 import dev.varve.server.forward.Frames;
 import dev.varve.server.forward.ServedTunnel;
+import dev.varve.server.login.SqlConnection;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
@@ -13,7 +14,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletionException;
 
 /// Runs the `SQL` commands of a Redis client that is connected to another node.
-record ForwardedScripts(Service service) {
+record ForwardedScripts(RedisService service) {
   private static final System.Logger LOG = System.getLogger(ForwardedScripts.class.getName());
 
   void accept(ServedTunnel tunnel) {
@@ -37,9 +38,14 @@ record ForwardedScripts(Service service) {
   }
 
   private void run(ServedTunnel tunnel, SessionState state) throws IOException {
-    try (ExternalSession session =
-        new ExternalSession(
-            service, state.remote(), state.local(), tunnel::close, tunnel::abandon)) {
+    try (SqlConnection session =
+        new SqlConnection(
+            service.server,
+            service,
+            state.remote(),
+            state.local(),
+            tunnel::close,
+            tunnel::abandon)) {
       session.assume(state, "forwarded");
       try (ScriptSession script = ScriptSession.resume(service.sql, session.principal(), state)) {
         tunnel.onCancel(script::cancel);

@@ -31,7 +31,7 @@ final class Housekeeping implements AutoCloseable {
   private static final byte[] PROBE = {1};
   private static final int PROBE_BYTES = 64 << 10;
 
-  private final Service service;
+  private final RedisService service;
   private final MemoryReservation reservation;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("varve-timer").factory());
@@ -44,7 +44,7 @@ final class Housekeeping implements AutoCloseable {
   private final Set<Shard> cleaning = new HashSet<>();
   private boolean cleanupFailed;
 
-  Housekeeping(Service service, MemoryReservation reservation) {
+  Housekeeping(RedisService service, MemoryReservation reservation) {
     this.service = service;
     this.reservation = reservation;
   }
@@ -52,7 +52,7 @@ final class Housekeeping implements AutoCloseable {
   /// Returns the periodic task. Call before the shard starts.
   Future<?> start() {
     probe = service.shard.view().table("probe", KeyspaceOptions.of(EngineKind.ARRAY));
-    StoreWatch watch = new StoreWatch(service.store(), service.admin().incidents());
+    StoreWatch watch = new StoreWatch(service.store(), service.server.admin().incidents());
     var _ =
         timer.scheduleWithFixedDelay(
             new PeriodicTask(() -> watch(watch)), WATCH_SECONDS, WATCH_SECONDS, TimeUnit.SECONDS);
@@ -68,8 +68,8 @@ final class Housekeeping implements AutoCloseable {
 
   private void watch(StoreWatch store) {
     try {
-      service.admin().incidents().flush();
-      service.admin().renewCertificates();
+      service.server.admin().incidents().flush();
+      service.server.admin().renewCertificates();
       store.check();
     } catch (RuntimeException e) {
       LOG.log(System.Logger.Level.DEBUG, "Cannot check the store", e);
@@ -82,7 +82,7 @@ final class Housekeeping implements AutoCloseable {
         service.shard.view().cacheBytes()
             + (service.partitions == null ? 0 : service.partitions.cacheBytes())
             + tableBytes
-            + Math.max(0, service.buffers.total())
+            + Math.max(0, service.server.buffers.total())
             - reservation.bytes();
     if (growth < 0) {
       reservation.release(-growth);
@@ -105,6 +105,7 @@ final class Housekeeping implements AutoCloseable {
       DiskFullException full = service.shard.takeDiskFull();
       if (full != null) {
         service
+            .server
             .admin()
             .incidents()
             .report(Incident.DISK_FULL, () -> String.valueOf(full.getMessage()));

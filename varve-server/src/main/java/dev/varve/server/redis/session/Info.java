@@ -40,7 +40,7 @@ public final class Info {
   /// The release of Redis whose behavior clients may expect.
   static final String REDIS_VERSION = Engine.REDIS_VERSION;
 
-  private final Service service;
+  private final RedisService service;
   private final long startedAt = System.nanoTime();
   private final String runId =
       new Random().ints(5).mapToObj(HexFormat.of()::toHexDigits).collect(Collectors.joining());
@@ -52,7 +52,7 @@ public final class Info {
   private long seenAt = startedAt;
   private long syncedCommits;
 
-  Info(Service service) {
+  Info(RedisService service) {
     this.service = service;
   }
 
@@ -182,7 +182,7 @@ public final class Info {
     putBytes(fields, "maxmemory", service.config().number(Setting.MAXMEMORY));
     return fields
         .put("maxmemory_policy", service.accesses.policy().label())
-        .put("mem_clients_normal", service.bufferBytes())
+        .put("mem_clients_normal", service.server.bufferBytes())
         .put("lazyfree_pending_objects", total(Databases::cleanupBacklog))
         .put("used_memory_lua", service.scripting.engine.usedBytes())
         .put("used_memory_scripts", service.scripting.cache.bytes())
@@ -200,7 +200,7 @@ public final class Info {
         new Fields()
             .put("peak.allocated", peakBytes)
             .put("total.allocated", used)
-            .put("clients.normal", service.bufferBytes())
+            .put("clients.normal", service.server.bufferBytes())
             .put(
                 "keys.count",
                 total(each ->
@@ -237,9 +237,9 @@ public final class Info {
   }
 
   private Fields persistence(StoreStats store) {
-    Maintenance.Status backup = service.maintenance().backupStatus();
-    Maintenance.Status verify = service.maintenance().verifyStatus();
-    Maintenance.Status archive = service.maintenance().archiveStatus();
+    Maintenance.Status backup = service.server.maintenance().backupStatus();
+    Maintenance.Status verify = service.server.maintenance().verifyStatus();
+    Maintenance.Status archive = service.server.maintenance().archiveStatus();
     return new Fields()
         .put("loading", service.following.isLoading() ? 1 : 0)
         .put("rdb_changes_since_last_save", unsyncedCommits(store))

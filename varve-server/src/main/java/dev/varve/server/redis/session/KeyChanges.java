@@ -7,7 +7,7 @@ import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.writepath.Shard;
 
 /// Passes what happens to one shard's keys on to the sessions that wait for it.
-record KeyChanges(Service service, Shard shard) implements KeyListener {
+record KeyChanges(RedisService service, Shard shard) implements KeyListener {
   @Override
   public void changed(int database, byte[] key) {
     service.multiExec.changed(database, key);

@@ -38,10 +38,10 @@ final class LatencyMonitor {
     long count;
   }
 
-  private final Service service;
+  private final RedisService service;
   private final Map<String, Series> events = new TreeMap<>();
 
-  LatencyMonitor(Service service) {
+  LatencyMonitor(RedisService service) {
     this.service = service;
   }
 

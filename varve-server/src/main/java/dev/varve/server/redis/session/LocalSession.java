@@ -1,6 +1,8 @@
 package dev.varve.server.redis.session;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.login.CommandSession;
+import dev.varve.server.login.Identity;
 import dev.varve.server.reply.Reply;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,10 +14,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// A session without a socket, for HTTP. Users, limits and the audit log apply as usual.
-///
-/// @threads safe; futures complete on server threads, so their callbacks must not block
-public final class LocalSession implements AutoCloseable {
+/// A session whose replies complete futures.
+final class LocalSession implements CommandSession {
   private static final Reply CLOSED = Reply.error("ERR the session is closed");
 
   private final Queue<CompletableFuture<Reply>> pending = new ConcurrentLinkedQueue<>();
@@ -23,19 +23,14 @@ public final class LocalSession implements AutoCloseable {
   private final @Nullable Identity identity;
   private final ClientSession session;
 
-  LocalSession(Service service, InetSocketAddress remote, @Nullable Identity identity) {
+  LocalSession(RedisService service, InetSocketAddress remote, @Nullable Identity identity) {
     this.identity = identity;
     session =
         service.openWithReserve(
             new Replies(), remote, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
   }
 
-  /// Returns `OK` or an error. Not needed if the default user has no password.
-  public CompletableFuture<Reply> login(String user, String password) {
-    return execute(Args.of("AUTH", user, password));
-  }
-
-  /// Runs a command that has exactly one reply. Errors are replies too.
+  @Override
   public synchronized CompletableFuture<Reply> execute(Args args) {
     if (args.size() == 0
         || args.word(0).endsWith("subscribe")

@@ -11,12 +11,12 @@ import java.util.Arrays;
 final class Lookahead {
   private static final int WORD_BYTES_MAX = 128;
 
-  private final Service service;
+  private final RedisService service;
   private final byte[][] keys = new byte[Database.PREFETCH_MAX][];
   private final byte[][] thirdWords = new byte[Database.PREFETCH_MAX][];
   private final byte[][] lastWords = new byte[Database.PREFETCH_MAX][];
 
-  Lookahead(Service service) {
+  Lookahead(RedisService service) {
     this.service = service;
   }
 

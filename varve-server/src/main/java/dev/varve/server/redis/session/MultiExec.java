@@ -174,7 +174,7 @@ final class MultiExec {
 
   /// Runs the commands. A limit or a storage error undoes all of them.
   private static Reply runAll(Call exec, List<Call> calls, long now) {
-    Service service = exec.service;
+    RedisService service = exec.service;
     List<Reply> replies = new ArrayList<>(calls.size());
     long bytes = ReplyEncoder.size(Reply.NULL_ARRAY);
     PendingView.Compound compound = exec.shard().view().beginCompound();

@@ -12,12 +12,12 @@ import java.util.Set;
 
 /// Publishes keyspace events, as `notify-keyspace-events` selects.
 final class Notifications {
-  private final Service service;
+  private final RedisService service;
   private volatile Set<EventClass> classes = EnumSet.noneOf(EventClass.class);
   private boolean byKey;
   private boolean byEvent;
 
-  Notifications(Service service) {
+  Notifications(RedisService service) {
     this.service = service;
   }
 

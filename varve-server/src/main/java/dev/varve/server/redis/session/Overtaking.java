@@ -24,7 +24,7 @@ final class Overtaking {
   /// These use keys that their arguments do not name, or keys of another database.
   private static final Set<String> INDIRECT = Set.of("sort", "sort_ro", "move", "copy");
 
-  private final Service service;
+  private final RedisService service;
 
   /// Hashes of the keys that the script has declared or read. A collision only delays a command.
   private final Set<Integer> keys = new HashSet<>();

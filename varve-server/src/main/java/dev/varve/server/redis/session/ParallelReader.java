@@ -35,10 +35,10 @@ public final class ParallelReader {
 
   private record Snapshot(FrozenView view, Databases databases, CompletableFuture<?> durable) {}
 
-  private final Service service;
+  private final RedisService service;
   private @Nullable Snapshot snapshot;
 
-  public ParallelReader(Service service) {
+  public ParallelReader(RedisService service) {
     this.service = service;
   }
 

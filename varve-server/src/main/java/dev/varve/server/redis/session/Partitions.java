@@ -38,7 +38,7 @@ public final class Partitions implements Host {
 
   public final Partition first;
   public final Coordinator coordinator;
-  private final Service service;
+  private final RedisService service;
   private final Sharding sharding;
   private final Map<Integer, Partition> byId = new ConcurrentHashMap<>();
   private final long commandBytes;
@@ -46,7 +46,7 @@ public final class Partitions implements Host {
   private final Map<Partition, Dispatcher> dispatchers = new HashMap<>();
   private boolean waking;
 
-  Partitions(Service service, Cluster cluster, Committer committer, long commandBytes) {
+  Partitions(RedisService service, Cluster cluster, Committer committer, long commandBytes) {
     this.service = service;
     this.sharding = cluster.sharding();
     this.commandBytes = commandBytes;
@@ -100,7 +100,7 @@ public final class Partitions implements Host {
       return service.sql.sharded().answer(id, in.bytes());
     }
     Partition partition = byId.get(id);
-    return partition == null || service.stopRequest().isDone()
+    return partition == null || service.server.stopRequest().isDone()
         ? CompletableFuture.completedFuture(Request.retry("a shard's leader changed"))
         : partition.handle(kind, in, request.length);
   }

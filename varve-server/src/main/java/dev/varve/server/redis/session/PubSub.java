@@ -152,7 +152,7 @@ public final class PubSub {
   }
 
   /// Runs `PUBLISH` or `SPUBLISH`.
-  Reply publish(Service service, Kind kind, Args args) {
+  Reply publish(RedisService service, Kind kind, Args args) {
     String channel = checked(args.text(1));
     if (service.routing != null) {
       service.routing.replicate(kind, args.get(1), args.get(2));

@@ -60,14 +60,14 @@ final class ReadTallies {
     }
   }
 
-  private final Service service;
+  private final RedisService service;
   private final Queue<Tally> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
 
   /// The number of reads that were recorded.
   long reads;
 
-  ReadTallies(Service service) {
+  ReadTallies(RedisService service) {
     this.service = service;
   }
 

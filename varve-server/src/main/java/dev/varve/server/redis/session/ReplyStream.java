@@ -83,7 +83,7 @@ public final class ReplyStream implements AutoCloseable {
     long clientBytes = call.service.config().number(Setting.MAX_CLIENT_BUFFER);
     FrozenView view = call.shard().view().freeze();
     try {
-      call.stream = new ReplyStream(call.service.buffers, view, now, clientBytes, lister);
+      call.stream = new ReplyStream(call.service.server.buffers, view, now, clientBytes, lister);
     } catch (RuntimeException | Error e) {
       view.close();
       throw e;

@@ -61,7 +61,7 @@ final class Routing {
           "cluster|recover");
 
   final Cluster cluster;
-  private final Service service;
+  private final RedisService service;
   private final Partitions partitions;
   private final Sharding sharding;
   private final Table messages;
@@ -77,7 +77,7 @@ final class Routing {
   /// Decided once per command, so that holding and redirecting agree.
   private Route route = Route.ANYWHERE;
 
-  Routing(Service service, Cluster cluster, Partitions partitions) {
+  Routing(RedisService service, Cluster cluster, Partitions partitions) {
     this.service = service;
     this.cluster = cluster;
     this.partitions = partitions;

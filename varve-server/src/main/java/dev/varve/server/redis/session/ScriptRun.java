@@ -52,7 +52,7 @@ final class ScriptRun implements Caller {
   boolean resp3;
 
   boolean killed;
-  private final Service service;
+  private final RedisService service;
   private final boolean readOnly;
   private final long began = System.nanoTime();
   private final long now;
@@ -155,7 +155,7 @@ final class ScriptRun implements Caller {
           "the script ran longer than script-timeout ("
               + service.config().text(Setting.SCRIPT_TIMEOUT)
               + "); nothing was changed");
-    } else if (millis > Busy.QUIET_MILLIS && service.stopRequest().isDone()) {
+    } else if (millis > Busy.QUIET_MILLIS && service.server.stopRequest().isDone()) {
       throw CommandException.error("the server is stopping; the script changed nothing");
     }
   }

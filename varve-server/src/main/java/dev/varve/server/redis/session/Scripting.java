@@ -31,7 +31,7 @@ public final class Scripting {
   final ScriptMessages messages = new ScriptMessages();
   volatile @Nullable ScriptRun running;
 
-  Scripting(Service service) {
+  Scripting(RedisService service) {
     engine =
         new Engine(
             service.store().memoryReservation(),

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///   turn
 final class ShardTurn {
   private final ClientSession session;
-  private final Service service;
+  private final RedisService service;
   private final Partitions partitions;
   private final Runnable task = this::evaluate;
 

@@ -27,11 +27,11 @@ import java.util.stream.Collectors;
 
 /// Passes commands to the node's coordinator, and suspends their sessions meanwhile.
 final class Spreading {
-  private final Service service;
+  private final RedisService service;
   private final Partitions partitions;
   private final Coordinator coordinator;
 
-  Spreading(Service service, Partitions partitions) {
+  Spreading(RedisService service, Partitions partitions) {
     this.service = service;
     this.partitions = partitions;
     coordinator = partitions.coordinator;

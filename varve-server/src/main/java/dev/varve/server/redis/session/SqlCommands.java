@@ -2,6 +2,7 @@ package dev.varve.server.redis.session;
 
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Texts;
+import dev.varve.server.login.SqlPrincipal;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.ScriptSession;
@@ -116,7 +117,10 @@ final class SqlCommands {
       close(session);
     }
     if (session.sql == null) {
-      session.sql = new ScriptSession(call.service.sql, new SqlPrincipal(session, session.user));
+      session.sql =
+          new ScriptSession(
+              call.service.sql,
+              new SqlPrincipal(call.service.server, new ListedSession(session), session.user, 0));
     }
     return session.sql;
   }

@@ -32,7 +32,7 @@ final class Tracking {
   /// The keys of one message.
   private record Pending(ClientSession to, String prefix) {}
 
-  private final Service service;
+  private final RedisService service;
   private final Set<ClientSession> clients = new LinkedHashSet<>();
 
   /// The ids of each key's readers, oldest key first. A client that has left stays until the key
@@ -46,7 +46,7 @@ final class Tracking {
   private long items;
   private long bytes;
 
-  Tracking(Service service) {
+  Tracking(RedisService service) {
     this.service = service;
   }
 

@@ -1,5 +1,6 @@
 package dev.varve.server.redis.session;
 
+import dev.varve.server.login.Identity;
 import org.jspecify.annotations.Nullable;
 
 /// The connection behind a [ClientSession].

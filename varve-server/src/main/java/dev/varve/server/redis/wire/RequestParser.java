@@ -1,6 +1,7 @@
 package dev.varve.server.redis.wire;
 
 import dev.varve.server.command.Args;
+import dev.varve.server.command.InlineWords;
 import dev.varve.server.reply.CommandException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
-package dev.varve.server.redis.session;
+package dev.varve.server.login;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Texts;
 import dev.varve.server.config.Setting;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.Principal;
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Role;
@@ -20,26 +20,28 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A user's SQL role. The ACL rule `+sql` allows SQL. A user who may also run `ACL SETUSER` could
 /// obtain any privilege anyway, and is an administrator.
 public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
-  private final ClientSession session;
+  private static final Args RUN_SQL = Args.of("sql", "run");
+  private static final Args SET_USER = Args.of("acl", "setuser");
+
+  private final Service service;
+  private final ListedClient client;
   private final String storedName;
   private final String name;
   private final int roleId;
   private @Nullable User checked;
   private Role role = Role.NONE;
 
-  SqlPrincipal(ClientSession session, String storedName) {
-    this(session, storedName, 0);
-  }
-
-  SqlPrincipal(ClientSession session, String storedName, int roleId) {
+  /// @param storedName the name with one byte per character
+  /// @param roleId the id of the SQL role that logged in, or 0 if it was a user of the server
+  public SqlPrincipal(Service service, ListedClient client, String storedName, int roleId) {
+    this.service = service;
+    this.client = client;
     this.roleId = roleId;
-    this.session = session;
     this.storedName = storedName;
     name = sqlName(storedName);
   }
@@ -58,7 +60,7 @@ public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
     if (roleId != 0) {
       return Role.USER;
     }
-    User user = session.service.users.cached(storedName);
+    User user = service.users.cached(storedName);
     if (user != checked) {
       checked = user;
       role = roleOf(user);
@@ -67,29 +69,19 @@ public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
   }
 
   private Role roleOf(@Nullable User user) {
-    return user == null || !may(user, SqlCommands.RUN)
+    return user == null || !client.allows(user, RUN_SQL)
         ? Role.NONE
-        : may(user, "acl|setuser") ? Role.ADMINISTRATOR : Role.USER;
+        : client.allows(user, SET_USER) ? Role.ADMINISTRATOR : Role.USER;
   }
 
   @Override
   public void describeTo(Activity activity) {
-    activity.connected(
-        session.remote,
-        session.local,
-        () -> session.service.shard.execute(() -> session.kill(null)));
+    activity.connected(client.remote(), client.local(), client::kill);
   }
 
   @Override
   public int roleId() {
     return roleId;
-  }
-
-  private boolean may(User user, String command) {
-    return user.check(
-            requireNonNull(session.service.commands.named(command)).command(),
-            Args.of(command.split("\\|", -1)))
-        == null;
   }
 
   @Override
@@ -100,7 +92,7 @@ public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
   @Override
   public Access access(String user) {
     boolean own = roleId == 0 && user.equals(name);
-    User found = session.service.users.cached(own ? storedName : Texts.wire(user));
+    User found = service.users.cached(own ? storedName : Texts.wire(user));
     return switch (own ? role() : roleOf(found)) {
       case NONE -> found == null ? Access.ABSENT : Access.NONE;
       case USER -> Access.USER;
@@ -115,53 +107,47 @@ public final class SqlPrincipal implements Principal, Accounts, RedisAccess {
     if (!(context instanceof StatementContext statement)) {
       throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "Redis data cannot be read here");
     }
-    Service service = session.service;
     String caller = statement.caller().user();
     User user =
         !caller.equals(name)
             ? service.users.cached(Texts.wire(caller))
             : roleId == 0 ? service.users.cached(storedName) : null;
-    Predicate<Args> allowed =
-        args ->
-            user != null
-                && user.check(requireNonNull(service.commands.named(args.word(0))).command(), args)
-                    == null;
-    return service.redisTables.read(statement, allowed, source, database, key, option);
+    return client.readKeys(statement, user, source, database, key, option);
   }
 
   @Override
   public List<String> names() {
-    return session.service.users.cachedNames().stream().map(SqlPrincipal::sqlName).toList();
+    return service.users.cachedNames().stream().map(SqlPrincipal::sqlName).toList();
   }
 
   @Override
   public int scramIterations() {
-    long configured = session.service.config().number(Setting.SCRAM_ITERATIONS);
+    long configured = service.config().number(Setting.SCRAM_ITERATIONS);
     return configured > 0 ? (int) configured : Accounts.super.scramIterations();
   }
 
   @Override
   public void audit(String event, String detail, String outcome) {
     if (event.equals("denied")) {
-      session.service.stats().deniedCommands.increment();
+      service.stats().deniedCommands.increment();
     }
-    session.service.audit.record(
+    service.audit.record(
         event,
         storedName,
-        Texts.address(session.remote),
+        Texts.address(client.remote()),
         Texts.wire(Texts.truncate(detail, 512)),
         outcome);
   }
 
   @Override
   public void charge(long bytes) {
-    charge(session, bytes);
+    charge(client, bytes);
   }
 
-  static void charge(ClientSession session, long bytes) {
+  static void charge(ListedClient client, long bytes) {
     if (bytes <= 0) {
-      session.account.add(bytes);
-    } else if (!session.account.tryAdd(bytes)) {
+      client.account().add(bytes);
+    } else if (!client.account().tryAdd(bytes)) {
       throw new SqlException(
           SqlState.OUT_OF_MEMORY,
           "the clients' requests, prepared statements and replies would exceed max-client-buffer or"

@@ -1,10 +1,10 @@
-package dev.varve.server.redis.session;
+package dev.varve.server.login;
 
 import dev.varve.server.auth.User;
 import dev.varve.server.command.Texts;
+import dev.varve.server.service.Service;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /// A user with the credentials that it had at one time. Whoever has checked those credentials can
 /// open further sessions without the password, until the user is disabled or deleted or loses a
@@ -41,19 +41,16 @@ public final class Identity {
 
   /// Returns whether the credentials still hold, as the shard last saw them.
   public boolean isValid() {
-    return isValid(service.users.cached(user.name()));
+    return !User.isRevoked(user, service.users.cached(user.name()));
   }
 
-  private boolean isValid(@Nullable User now) {
-    return !ConnectionCommands.isRevoked(user, now);
+  /// Returns whether the credentials still hold. Call it on the shard's thread.
+  public boolean holdsNow() {
+    return !User.isRevoked(user, service.users.find(user.name()));
   }
 
-  /// Logs a session in, or out if the credentials no longer hold. Runs on the shard's thread.
-  boolean applyTo(ClientSession session) {
-    session.loggedIn = isValid(service.users.find(user.name()));
-    if (session.loggedIn) {
-      session.user = user.name();
-    }
-    return session.loggedIn;
+  /// Returns the name with one byte per character.
+  public String storedName() {
+    return user.name();
   }
 }

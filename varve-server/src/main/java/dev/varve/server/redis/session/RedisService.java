@@ -1,39 +1,30 @@
 package dev.varve.server.redis.session;
 
 import dev.varve.kv.BackupReport;
-import dev.varve.kv.DiskFullException;
-import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
-import dev.varve.kv.UsageException;
-import dev.varve.server.admin.Administration;
-import dev.varve.server.auth.AuditLog;
-import dev.varve.server.auth.Logins;
 import dev.varve.server.auth.Users;
 import dev.varve.server.cluster.Cluster;
-import dev.varve.server.cluster.LayoutStatus;
-import dev.varve.server.cluster.ReplicaStatus;
-import dev.varve.server.cluster.SiteStatus;
 import dev.varve.server.cluster.Topology;
-import dev.varve.server.command.Texts;
 import dev.varve.server.config.EvictionPolicy;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Accesses;
 import dev.varve.server.datatype.Databases;
-import dev.varve.server.flow.Buffers;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.maintenance.Maintenance;
+import dev.varve.server.login.Clients;
+import dev.varve.server.login.CommandSession;
+import dev.varve.server.login.Identity;
+import dev.varve.server.login.ListedClient;
 import dev.varve.server.redis.partition.Partition;
 import dev.varve.server.redis.tables.RedisTables;
 import dev.varve.server.reply.CommandException;
+import dev.varve.server.service.Service;
 import dev.varve.server.sql.SqlService;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.Committer;
 import dev.varve.server.writepath.Shard;
-import dev.varve.server.writepath.Vitals;
-import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.net.InetSocketAddress;
@@ -47,21 +38,19 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that sessions share. Listeners open sessions here.
+/// Everything that Redis sessions share. The clients of other protocols are listed among them.
 ///
 /// @threads the public methods are safe unless they say otherwise; the public fields are for
 ///   commands, on the shard's thread
-public final class Service implements AutoCloseable {
+public final class RedisService implements Clients, AutoCloseable {
   private static final long ACCESSES_BYTES_MAX = 128 << 20;
 
+  public final Service server;
   public final Shard shard;
   public final Tuning tuning;
   final Databases databases;
   public final Users users;
-  final Logins logins;
-  final AuditLog audit;
   public final SqlService sql;
-  final Buffers buffers;
   public final Scripting scripting;
   public final Following following;
   final RedisTables redisTables;
@@ -94,8 +83,6 @@ public final class Service implements AutoCloseable {
   public final DenialLog denials = new DenialLog();
   public final Info info = new Info(this);
   public final Map<Long, ClientSession> sessions = new LinkedHashMap<>();
-  public final ExecutorService passwordWorker =
-      Executors.newSingleThreadExecutor(Thread.ofPlatform().name("varve-login").factory());
   public final ExecutorService readWorkers =
       Executors.newFixedThreadPool(
           Math.max(4, Runtime.getRuntime().availableProcessors()),
@@ -107,50 +94,20 @@ public final class Service implements AutoCloseable {
           Math.clamp(4L * Runtime.getRuntime().availableProcessors(), 16, 64),
           Thread.ofPlatform().name("varve-fetch-", 0).factory());
 
-  private final Vitals vitals = new Vitals();
-  private final Store store;
-  private final MemoryReservation heapMargin;
-  private final Maintenance maintenance;
   private final Housekeeping housekeeping;
-  private final ServerStats stats;
-  private final Object admission = new Object();
-  private boolean retired;
   private final AtomicLong sessionIds = new AtomicLong();
-  private final CompletableFuture<Boolean> stopRequest = new CompletableFuture<>();
-  private final Administration admin;
 
-  /// Opens the tables of a cluster's node, or of a standalone server if `cluster` is null. No
-  /// thread runs until [#start].
-  public Service(
-      Store store,
-      ServerConfig config,
-      CommandTable commands,
-      Committer committer,
-      @Nullable Cluster cluster,
-      Tuning tuning) {
-    this.tuning = tuning;
+  /// Opens the Redis data. No thread runs until [#start].
+  public RedisService(Service server, CommandTable commands, Committer committer) {
+    this.server = server;
     this.commands = commands;
-    stats = new ServerStats(commands.entries().stream().map(CommandTable.Entry::stats).toList());
-    this.store = store;
-
-    long clientBytes = config.number(Setting.MAX_CLIENT_BUFFER);
-    if (config.number(Setting.MAX_REQUEST) > clientBytes
-        || clientBytes > config.number(Setting.MAX_TOTAL_BUFFER)) {
-      throw new UsageException(
-          "max-request (%s) must not exceed max-client-buffer (%s), nor that max-total-buffer (%s)"
-              .formatted(
-                  config.text(Setting.MAX_REQUEST),
-                  config.text(Setting.MAX_CLIENT_BUFFER),
-                  config.text(Setting.MAX_TOTAL_BUFFER)));
-    }
-    maintenance = new Maintenance(store, config);
-    admin = new Administration(config, maintenance, this::configureSoon);
-    audit = new AuditLog(config);
-    sql = new SqlService(store, admin, stats, cluster);
-    buffers = new Buffers(clientBytes, config.number(Setting.MAX_TOTAL_BUFFER));
-    shard = new Shard(store, committer, store.options().memory().bytes() / 12, clientBytes, tuning);
-    users = new Users(shard.view(), config);
-    logins = new Logins(config, System::nanoTime);
+    shard = server.shard;
+    tuning = server.tuning;
+    users = server.users;
+    sql = server.sql();
+    Store store = server.store();
+    Cluster cluster = server.cluster();
+    long clientBytes = server.config().number(Setting.MAX_CLIENT_BUFFER);
     scripting = new Scripting(this);
     if (cluster == null) {
       partitions = null;
@@ -165,14 +122,16 @@ public final class Service implements AutoCloseable {
       spreading = new Spreading(this, local);
       databases = local.first.databases();
       capacity = local.capacity(local.first);
-      maintenance.backUpThrough(
-          backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store),
-          cluster.backups());
+      server
+          .maintenance()
+          .backUpThrough(
+              backup -> local.isSharded() ? backUpAllShards(local, backup) : backup.apply(store),
+              cluster.backups());
     }
     following = new Following(this);
     redisTables = new RedisTables(store, this::confirmRedisData);
     housekeeping = new Housekeeping(this, store.memoryReservation());
-    heapMargin = HeapMargin.reserve(store, Runtime.getRuntime().maxMemory());
+    server.onReload(() -> shard.execute(this::configure));
     configure();
   }
 
@@ -196,33 +155,18 @@ public final class Service implements AutoCloseable {
         });
   }
 
+  /// Starts the periodic work. Call it before the shard starts.
   public void start() {
     if (partitions != null) {
-      vitals.watch("varve-heartbeat", partitions.coordinator.start());
+      server.vitals().watch("varve-heartbeat", partitions.coordinator.start());
     }
-    vitals.watch("varve-timer", housekeeping.start());
-    vitals.watch("varve-shard", shard::hasCrashed);
+    server.vitals().watch("varve-timer", housekeeping.start());
     following.start();
-    shard.start();
-    maintenance.start();
-    sql.start(vitals);
+  }
+
+  /// Takes the SQL sessions that other nodes forward. Call it once SQL has started.
+  public void serveForwardedSessions() {
     sql.serve(Tunnels.Kind.REDIS, new ForwardedScripts(this)::accept);
-  }
-
-  /// If no client is connected, rejects all later ones and returns true.
-  public boolean retireIfUnused() {
-    synchronized (admission) {
-      retired |= stats.connectedClients.get() == 0;
-      return retired;
-    }
-  }
-
-  private boolean countClient(long spare) {
-    synchronized (admission) {
-      return stats.connectedClients.incrementAndGet()
-              <= config().number(Setting.MAX_CLIENTS) + spare
-          && !retired;
-    }
   }
 
   /// Opens a session.
@@ -235,12 +179,7 @@ public final class Service implements AutoCloseable {
 
   private ClientSession open(
       Transport transport, InetSocketAddress remote, InetSocketAddress local, long spare) {
-    if (!countClient(spare)) {
-      stats.connectedClients.decrementAndGet();
-      refused(remote, "max-clients");
-      throw CommandException.error("max number of clients reached");
-    }
-    stats.acceptedConnections.increment();
+    server.admit(remote, spare);
     ClientSession session =
         new ClientSession(this, sessionIds.incrementAndGet(), transport, remote, local);
     scripting.busy.arriving.add(session);
@@ -252,16 +191,6 @@ public final class Service implements AutoCloseable {
   ClientSession openWithReserve(
       Transport transport, InetSocketAddress remote, InetSocketAddress local) {
     return open(transport, remote, local, 2 * config().number(Setting.RESERVED_CLIENTS));
-  }
-
-  /// Counts and logs a connection over a limit.
-  public void refused(InetSocketAddress remote, String limit) {
-    stats.rejectedConnections.increment();
-    admin
-        .incidents()
-        .report(
-            Incident.CONNECTION_REFUSED,
-            () -> Texts.address(remote) + ": " + limit + " is reached");
   }
 
   /// Runs a short task on the calling event loop, unless the shard is taken.
@@ -276,34 +205,15 @@ public final class Service implements AutoCloseable {
     shard.endRound();
   }
 
-  /// Opens a session for a client of another protocol, as [#open] does.
-  public LocalSession openLocal(InetSocketAddress remote) {
-    return new LocalSession(this, remote, null);
+  @Override
+  public ListedClient list(
+      InetSocketAddress remote, InetSocketAddress local, Runnable stop, Runnable abort) {
+    return ListedSession.ofOtherProtocol(this, remote, local, stop, abort);
   }
 
-  /// Opens such a session for a user who has logged in before.
-  public LocalSession openLocal(InetSocketAddress remote, Identity identity) {
+  @Override
+  public CommandSession openCommands(InetSocketAddress remote, @Nullable Identity identity) {
     return new LocalSession(this, remote, identity);
-  }
-
-  /// Returns the replicas of the cluster; none for a standalone server.
-  public List<ReplicaStatus> replicas() {
-    return routing == null ? List.of() : routing.cluster.replicas();
-  }
-
-  /// Returns the slot map, load and migrations of the cluster, or null for a standalone server.
-  public @Nullable LayoutStatus layout() {
-    return partitions == null ? null : partitions.sharding().layout();
-  }
-
-  /// Returns the cluster, or null for a standalone server.
-  public @Nullable Cluster cluster() {
-    return routing == null ? null : routing.cluster;
-  }
-
-  /// Returns the last known state of replication between sites, without blocking.
-  public SiteStatus lastSiteStatus() {
-    return routing == null ? SiteStatus.STANDALONE : routing.cluster.sites().lastStatus();
   }
 
   /// Returns this node's shards, or null for a standalone server.
@@ -322,7 +232,8 @@ public final class Service implements AutoCloseable {
   }
 
   public Topology topology() {
-    return new Topology(replicas(), partitions == null ? List.of() : partitions.sharding().slots());
+    return new Topology(
+        server.replicas(), partitions == null ? List.of() : partitions.sharding().slots());
   }
 
   String mode() {
@@ -335,25 +246,17 @@ public final class Service implements AutoCloseable {
   }
 
   public Store store() {
-    return store;
+    return server.store();
   }
 
   public ServerConfig config() {
-    return admin.config();
-  }
-
-  public Administration admin() {
-    return admin;
+    return server.config();
   }
 
   /// Applies changed settings. Call it on the shard's thread.
   public void reconfigure(ServerConfig changed) {
-    admin.config(changed);
+    server.admin().config(changed);
     configure();
-  }
-
-  private void configureSoon() {
-    shard.execute(this::configure);
   }
 
   private void configure() {
@@ -364,24 +267,11 @@ public final class Service implements AutoCloseable {
   }
 
   public ServerStats stats() {
-    return stats;
+    return server.stats();
   }
 
   public boolean isRunningScript() {
     return scripting.running != null;
-  }
-
-  public SqlService sql() {
-    return sql;
-  }
-
-  public Maintenance maintenance() {
-    return maintenance;
-  }
-
-  /// Returns the memory that all clients hold in requests, replies and subscriptions.
-  public long bufferBytes() {
-    return buffers.total();
   }
 
   /// Runs `reader` on the shard's thread.
@@ -392,79 +282,38 @@ public final class Service implements AutoCloseable {
     });
   }
 
-  /// Returns whether only a restart can make the server usable again.
-  public boolean hasFailed() {
-    return failure() != null;
-  }
-
-  /// Returns why the server needs a restart, or null.
-  public @Nullable String failure() {
-    String loss = vitals.loss();
-    return loss == null && store.hasFailed() ? "the store has failed" : loss;
-  }
-
-  /// Returns where listeners register their threads.
-  public Vitals vitals() {
-    return vitals;
-  }
-
-  /// Returns why the server cannot take writes; empty if it can. May wait for the store.
-  public List<String> notReadyReasons() {
-    if (stopRequest.isDone()) {
-      return List.of("the server is stopping");
-    }
-    String failure = failure();
-    if (failure != null) {
-      return List.of(failure + "; restart the server");
-    }
-    if (routing != null && !routing.cluster.isFresh()) {
-      return List.of("the node has no leader or is catching up");
-    }
-    if (routing == null ? store.isShortOfMemory() : routing.cluster.isShortOfMemory()) {
-      return List.of(
-          "the memory budget is used up; delete data, use LSM, or raise -Xmx and 'store.memory'");
-    }
-    // A node reports its own lack of space. The rejection may have been for another node's.
-    boolean full = routing == null && shard.lastRejection() instanceof DiskFullException;
-    return full ? List.of("the disk is full") : List.of();
-  }
-
-  /// Returns whether this is a cluster's node whose own bound is its only limit of disk space.
-  public boolean isBoundByQuota() {
-    return routing != null && routing.cluster.isBoundByQuota();
-  }
-
-  /// Returns a future that completes on `SHUTDOWN` or [#drain].
-  public CompletableFuture<Boolean> stopRequest() {
-    return stopRequest;
-  }
-
   /// Stops evaluating requests. Each session closes after the replies to those already evaluated.
   public void drain() {
-    stopRequest.complete(true);
+    server.stopRequest().complete(true);
     shard.execute(() -> List.copyOf(sessions.values()).forEach(ClientSession::end));
   }
 
-  /// Stops all threads, after the listeners have closed. The store stays open.
-  @Override
-  public void close() {
-    heapMargin.close();
+  /// Ends the sessions and the link to a followed server.
+  public void disconnect() {
     drain();
     following.disconnect();
-    sql.close();
+  }
+
+  /// Stops coordinating transactions across shards.
+  public void stopTransactions() {
     if (partitions != null) {
       partitions.coordinator.close();
     }
-    maintenance.close();
-    passwordWorker.close();
+  }
+
+  /// Stops the readers and the periodic work.
+  public void stopWorkers() {
     readWorkers.close();
     fetchWorkers.close();
     housekeeping.close();
-    shard.close();
+  }
+
+  /// Releases the scripts and the shards' data, once the shard's thread has stopped.
+  @Override
+  public void close() {
     scripting.engine.close();
     if (partitions != null) {
       partitions.all().forEach(Partition::close);
     }
-    audit.close();
   }
 }

@@ -1,4 +1,4 @@
-package dev.varve.server.redis.session;
+package dev.varve.server.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,12 +1,10 @@
-package dev.varve.server.redis.session;
+package dev.varve.server.service;
 
 import dev.varve.kv.LimitException;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
-import org.jspecify.annotations.NullMarked;
 
 /// Keeps part of the memory budget unused if the rest of the heap is too small for the server.
-@NullMarked
 final class HeapMargin {
   /// The server's classes and tables, the buffers of flushes, and free space for the collector.
   private static final long OUTSIDE_BUDGET_BYTES = 22 << 20;

@@ -1,5 +1,6 @@
-package dev.varve.server.redis.wire;
+package dev.varve.server.command;
 
+import dev.varve.server.reply.CommandException;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -15,7 +16,7 @@ public final class InlineWords {
     this.line = line;
   }
 
-  /// Returns the words, or throws [dev.varve.server.reply.CommandException] for unbalanced quotes.
+  /// Returns the words, or throws [CommandException] for unbalanced quotes.
   public static List<byte[]> split(byte[] line) {
     InlineWords reader = new InlineWords(line);
     List<byte[]> words = new ArrayList<>();
@@ -51,7 +52,7 @@ public final class InlineWords {
       word.write(escapes ? readEscape() : next);
     }
     if (at++ == line.length || !atSeparator()) {
-      throw RequestParser.malformed("unbalanced quotes in request");
+      throw CommandException.error("Protocol error: unbalanced quotes in request");
     }
   }
 

@@ -1,5 +1,0 @@
-/// Tests.
-@NullMarked
-package dev.varve.server.redis.session;
-
-import org.jspecify.annotations.NullMarked;
