@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ final class ColumnMerge {
   private final @Nullable String[] names;
   private final Set<String> taken = new HashSet<>(Set.of(Shape.DEVICE, Shape.SYNC_ID));
 
-  /// Reads what [#write] has added to a greeting.
+  /// Reads the recorded fields with which a greeting ends.
   ColumnMerge(Statements statements, Shape shape, Bytes.In in) {
     this.statements = statements;
     this.shape = shape;
@@ -61,22 +60,6 @@ final class ColumnMerge {
                 shape.fields().stream()
                     .map(field -> BaseTable.type(statements.schema(), field))
                     .toList());
-  }
-
-  static void write(Bytes.Out out, Table table) {
-    List<Column> columns = table.columns();
-    out.list(
-        IntStream.range(0, columns.size())
-            .filter(i -> RecordedField.of(table, columns.get(i)) != null)
-            .boxed()
-            .toList(),
-        i -> {
-          RecordedField field = requireNonNull(RecordedField.of(table, columns.get(i)));
-          out.number(i)
-              .text(field.path())
-              .text(field.kind())
-              .list(List.copyOf(field.channels().values()), out::text);
-        });
   }
 
   /// Returns the shape with the base's names.
@@ -152,8 +135,8 @@ final class ColumnMerge {
             || BaseTable.widens(column, sent, known && !sent.isString()));
   }
 
-  /// Returns the first name that is free, or that of a fitting column which a user or an earlier
-  /// release has created.
+  /// Returns the first name that is free, or that of a fitting column which stores no recorded
+  /// field yet.
   private String byName(Table table, int position, boolean known) {
     String own = shape.fields().get(position).name();
     String name = own;

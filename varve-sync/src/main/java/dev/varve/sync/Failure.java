@@ -27,7 +27,7 @@ record Failure(String message, boolean ofLink, boolean lasting, boolean tooLarge
       return new Failure("it asks for a password, and none was given", true, true, false);
     }
     if (code.equals("42883")) {
-      message += "; the base must be Varve 0.2.0 or later with varve-sync";
+      message += "; the base must be Varve with varve-sync";
     }
     boolean rejected = startsWith(code, "28", "3D") || message.contains("does not support SSL");
     boolean ofLink =

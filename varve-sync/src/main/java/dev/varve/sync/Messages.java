@@ -1,5 +1,9 @@
 package dev.varve.sync;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RejectedRows;
@@ -13,9 +17,9 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.IntStream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterInputStream;
@@ -25,14 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// The messages that a device passes to `sync_receive`, and the replies. A message is a version, a
 /// kind, the length of its body, and the body in zlib format.
 final class Messages {
-  static final int VERSION = 2;
+  /// The version of the protocol. Greetings, their replies, status messages and parts carry it.
+  static final int VERSION = 4;
 
-  /// The version of a greeting that names its [Outbox.Writer], and of the reply.
-  static final int WITH_WRITER = 3;
-
-  /// The version of a greeting that also has its [ColumnMerge], of the reply, and of the last two
-  /// kinds.
-  static final int WITH_FIELDS = 4;
+  /// What the other messages and replies carry in its place.
+  private static final int PLAIN_VERSION = 2;
 
   static final int HELLO = 1;
   static final int BATCH = 2;
@@ -72,7 +73,7 @@ final class Messages {
   ///   that it lacks, and greet again.
   /// @param history the time through which a time series' rows need not be on the device
   /// @param types the type of each field on the base
-  /// @param names the name of each field on the base, or none from an earlier release
+  /// @param names the name of each field on the base
   /// @param noted whether the base has a [note][TableNotes] of the table
   record Welcome(
       long session,
@@ -83,21 +84,15 @@ final class Messages {
       RejectedRows rejected,
       List<String> names,
       boolean noted) {
-    byte[] encode(int version) {
-      Bytes.Out out = new Bytes.Out().number(version).number(session).number(position.stream());
+    byte[] encode() {
+      Bytes.Out out = new Bytes.Out().number(VERSION).number(session).number(position.stream());
       out.number(position.batches()).number(position.token());
-      if (version > 1) {
-        write(out.number(sweep ? 1 : 0).number(history).list(types, out::text), rejected);
-      }
-      if (version >= WITH_FIELDS) {
-        out.list(names, out::text).number(noted ? 1 : 0);
-      }
-      return out.toByteArray();
+      write(out.number(sweep ? 1 : 0).number(history).list(types, out::text), rejected);
+      return out.list(names, out::text).number(noted ? 1 : 0).toByteArray();
     }
 
     static Welcome decode(byte[] reply) {
-      Bytes.In in = openReply(reply);
-      boolean hasNames = reply[0] >= WITH_FIELDS;
+      Bytes.In in = openReply(reply, VERSION);
       return new Welcome(
           in.number(),
           new Outbox.Position(in.number(), in.number(), in.number()),
@@ -105,8 +100,8 @@ final class Messages {
           in.number(),
           in.list(Table.COLUMNS_MAX, in::text),
           readRejected(in),
-          hasNames ? in.list(Table.COLUMNS_MAX, in::text) : List.of(),
-          hasNames && in.count(1) == 1);
+          in.list(Table.COLUMNS_MAX, in::text),
+          in.count(1) == 1);
     }
   }
 
@@ -118,12 +113,18 @@ final class Messages {
   }
 
   static Bytes.Out reply() {
-    return new Bytes.Out().number(VERSION);
+    return new Bytes.Out().number(PLAIN_VERSION);
   }
 
   static Bytes.In openReply(byte[] reply) {
+    return openReply(reply, PLAIN_VERSION);
+  }
+
+  private static Bytes.In openReply(byte[] reply, int version) {
     Bytes.In in = new Bytes.In(ByteBuffer.wrap(reply));
-    var _ = requireVersion(in.number());
+    if (in.number() != version) {
+      throw Bytes.invalid("the reply has another version than the request");
+    }
     return in;
   }
 
@@ -158,22 +159,33 @@ final class Messages {
   }
 
   /// A message whose body has been decompressed.
-  record Opened(int version, int kind, Bytes.In body) {}
+  record Opened(int kind, Bytes.In body) {}
 
-  static byte[] hello(Shape shape, Table table, Claim claim, Outbox.@Nullable Writer writer) {
-    return writer == null
-        ? seal(HELLO, greeting(shape, table, claim))
-        : seal(WITH_WRITER, HELLO, writeWriter(greeting(shape, table, claim), writer));
-  }
-
-  /// Returns the body of a greeting of version 2.
-  static Bytes.Out greeting(Shape shape, Table table, Claim claim) {
+  /// Returns the body of a greeting.
+  static Bytes.Out greeting(Shape shape, Table table, Claim claim, Outbox.Writer writer) {
     Bytes.Out body = new Bytes.Out();
     shape.write(body);
     body.list(Shape.lookups(table), lookup -> Shape.write(body, lookup));
     SyncGeneration generation = claim.generation;
     body.number(claim.origin).number(generation.number()).number(generation.replaces() ? 1 : 0);
-    return body.number(generation.keptThrough());
+    writeFields(writeWriter(body.number(generation.keptThrough()), writer), table);
+    return body;
+  }
+
+  private static void writeFields(Bytes.Out out, Table table) {
+    List<Column> columns = table.columns();
+    out.list(
+        IntStream.range(0, columns.size())
+            .filter(i -> RecordedField.of(table, columns.get(i)) != null)
+            .boxed()
+            .toList(),
+        i -> {
+          RecordedField field = requireNonNull(RecordedField.of(table, columns.get(i)));
+          out.number(i)
+              .text(field.path())
+              .text(field.kind())
+              .list(List.copyOf(field.channels().values()), out::text);
+        });
   }
 
   static Bytes.Out writeWriter(Bytes.Out out, Outbox.Writer writer) {
@@ -185,10 +197,6 @@ final class Messages {
 
   static Outbox.Writer readWriter(Bytes.In in) {
     return new Outbox.Writer(in.number(), in.number(), in.upTo(COUNT_MAX), in.number());
-  }
-
-  static byte[] batch(Shape shape, long session, Outbox.Batch batch) {
-    return seal(BATCH, rows(shape, session, batch, batch.changes()));
   }
 
   /// Returns the body of a batch.
@@ -225,11 +233,7 @@ final class Messages {
   }
 
   static byte[] seal(int kind, Bytes.Out body) {
-    return seal(VERSION, kind, body);
-  }
-
-  static byte[] seal(int version, int kind, Bytes.Out body) {
-    try (InputStream in = sealing(version, kind, body)) {
+    try (InputStream in = sealing(kind, body)) {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -237,10 +241,10 @@ final class Messages {
   }
 
   /// Returns a message that is compressed as it is read.
-  static InputStream sealing(int version, int kind, Bytes.Out body) {
+  static InputStream sealing(int kind, Bytes.Out body) {
     Deflater deflater = new Deflater(kind == PART ? Deflater.NO_COMPRESSION : 3);
     return new SequenceInputStream(
-        new Bytes.Out().number(version).number(kind).number(body.length()).input(),
+        new Bytes.Out().number(versionOf(kind)).number(kind).number(body.length()).input(),
         new DeflaterInputStream(body.input(), deflater, 8192) {
           @Override
           public void close() {
@@ -249,16 +253,17 @@ final class Messages {
         });
   }
 
-  /// Returns whether a base of an earlier release has rejected a message's version.
-  static boolean isTooNew(SQLException error) {
-    return String.valueOf(error.getMessage()).contains("expected sync protocol");
-  }
-
   /// @param memory is charged with the body before that is allocated
   static Opened open(byte[] message, LongConsumer memory) {
     Bytes.In in = new Bytes.In(ByteBuffer.wrap(message));
-    int version = requireVersion(in.number());
-    int kind = in.count(version == 1 ? BATCH : version < WITH_FIELDS ? REPORT : PART);
+    long version = in.number();
+    long code = in.number();
+    if (version != versionOf(code)) {
+      throw otherVersion(version, code);
+    } else if (code < HELLO || code > PART) {
+      throw Bytes.invalid("its kind is unknown");
+    }
+    int kind = (int) code;
     int length = (int) in.upTo(Math.min(BODY_BYTES_MAX, (long) RATIO_MAX * message.length));
     memory.accept(length);
     // The spare byte lets zlib reach its checksum, and shows a body that is too long.
@@ -271,19 +276,18 @@ final class Messages {
     } catch (DataFormatException e) {
       throw Bytes.invalid(String.valueOf(e.getMessage()));
     }
-    return new Opened(version, kind, new Bytes.In(ByteBuffer.wrap(body, 0, length)));
+    return new Opened(kind, new Bytes.In(ByteBuffer.wrap(body, 0, length)));
   }
 
-  private static int requireVersion(long version) {
-    if (version < 1 || version > WITH_FIELDS) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "expected sync protocol "
-              + WITH_FIELDS
-              + ", found "
-              + version
-              + "; upgrade the base first");
-    }
-    return (int) version;
+  private static int versionOf(long kind) {
+    return kind >= BATCH && kind <= REPORT ? PLAIN_VERSION : VERSION;
+  }
+
+  /// A device of any version shows the first line of this error, and keeps its changes.
+  private static SqlException otherVersion(long version, long kind) {
+    return new SqlException(
+        SqlState.FEATURE_NOT_SUPPORTED,
+        "the base speaks sync protocol %d, and the device %d; upgrade the %s. The device keeps its changes until then"
+            .formatted(VERSION, version, version < versionOf(kind) ? "device" : "base"));
   }
 }

@@ -34,9 +34,9 @@ final class Parts {
   private int requestBytes;
 
   /// Compresses and sends a message without holding it as a whole, and returns the reply.
-  byte[] call(Link link, Shape shape, int version, int kind, Bytes.Out body) throws SQLException {
+  byte[] call(Link link, Shape shape, int kind, Bytes.Out body) throws SQLException {
     sentBytes = 0;
-    try (InputStream message = Messages.sealing(version, kind, body)) {
+    try (InputStream message = Messages.sealing(kind, body)) {
       for (int number = 0; ; number++) {
         byte[] part = message.readNBytes(partBytes);
         boolean last = part.length < partBytes;
@@ -44,7 +44,7 @@ final class Parts {
         if (number > 0 || !last) {
           Bytes.Out wrapped = Messages.request(shape, number).number(last ? 1 : 0);
           wrapped.attach(part);
-          request = Messages.seal(Messages.WITH_FIELDS, Messages.PART, wrapped);
+          request = Messages.seal(Messages.PART, wrapped);
         }
         requestBytes = request.length;
         sentBytes += request.length;

@@ -28,12 +28,10 @@ final class Receiver {
 
   private BaseTable base;
   private final int size;
-  private final int version;
 
   private Receiver(StatementContext caller, Messages.Opened message, int size) {
     statements = new Statements(caller);
     in = message.body();
-    version = message.version();
     this.size = size;
     shape = Shape.read(in);
     base = new BaseTable(statements, shape);
@@ -59,7 +57,7 @@ final class Receiver {
     registry.authorize(receiver.shape);
     registry.install();
     return switch (opened.kind()) {
-      case Messages.HELLO -> receiver.hello().encode(opened.version());
+      case Messages.HELLO -> receiver.hello().encode();
       case Messages.BATCH -> receiver.batch();
       case Messages.PART -> {
         byte[] whole = Parts.receive(receiver.statements, receiver.shape, receiver.in);
@@ -77,10 +75,9 @@ final class Receiver {
   private Messages.Welcome hello() {
     List<Shape.Lookup> lookups =
         in.list(Shape.INDEXES_MAX, () -> Shape.readLookup(in, shape.fields().size()));
-    Messages.Claim claim = version == 1 ? null : Messages.Claim.read(in);
-    Outbox.Writer writer = version < Messages.WITH_WRITER ? null : Messages.readWriter(in);
-    ColumnMerge merge =
-        version < Messages.WITH_FIELDS ? null : new ColumnMerge(statements, shape, in);
+    Messages.Claim claim = Messages.Claim.read(in);
+    Outbox.Writer writer = Messages.readWriter(in);
+    ColumnMerge merge = new ColumnMerge(statements, shape, in);
     in.requireEnd();
     boolean owns = base.isOwnedByCaller();
     Table table = base.find(statements.schema());
@@ -88,19 +85,17 @@ final class Receiver {
         table != null
             && statements.runAs(
                 null, c -> new DevicePosition(c, shape).get("table_id") == table.id());
-    shape = merge == null ? shape : merge.resolve(table, known);
+    shape = merge.resolve(table, known);
     base = new BaseTable(statements, shape);
     var _ =
         statements.as(
             base.owner(),
             () -> {
-              if (merge != null && table != null) {
+              if (table != null) {
                 merge.widen(base);
               }
               Table followed = base.follow(lookups, owns, known);
-              if (merge != null) {
-                merge.record(base);
-              }
+              merge.record(base);
               return followed;
             });
     boolean sweep = statements.runAs(null, context -> startSession(context, claim, writer));
@@ -109,10 +104,10 @@ final class Receiver {
 
   /// Returns whether the device has to remove the rows of an earlier generation first.
   private boolean startSession(
-      StatementContext context, Messages.@Nullable Claim claim, Outbox.@Nullable Writer writer) {
+      StatementContext context, Messages.Claim claim, Outbox.Writer writer) {
     Table table = base.require(context.schema());
     DevicePosition position = new DevicePosition(context, shape);
-    if (writer != null && new Writers(context, shape).admit(writer, position)) {
+    if (new Writers(context, shape).admit(writer, position)) {
       position.set("stream", ThreadLocalRandom.current().nextLong() | 1);
     }
     if (position.get("table_id") != table.id()) {
@@ -121,7 +116,7 @@ final class Receiver {
       position.set("newest", BaseRows.newest(context, table, shape));
     }
     var _ = Parts.drain(context, shape, 0, _ -> {});
-    boolean sweep = claim != null && !adopt(context, position, claim);
+    boolean sweep = !adopt(context, position, claim);
     position.set("session", ThreadLocalRandom.current().nextLong() | 1);
     position.add("bytes", size);
     position.save();
@@ -193,11 +188,6 @@ final class Receiver {
     long newest = statements.runAs(null, context -> claim(context, header));
     new NumberColumns(base).admit(changes);
     BatchWriter writer = new BatchWriter(base, header.origin(), newest);
-    if (version == 1) {
-      // Such a device could not be told of rows that were set aside.
-      writer.apply(changes);
-      return new byte[] {1};
-    }
     writer.applyOrSetAside(changes, false);
     return report().toByteArray();
   }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 ///
 /// @threads one at a time
 final class Reporter {
-  /// This comes before the report that each table sends by itself to a base of an earlier release.
+  /// This comes before the report that each table would otherwise send by itself.
   private static final long IDLE_NANOS = 9_000_000_000L;
 
   private static final long CHANGE_NANOS = 1_000_000_000L;
@@ -30,7 +30,6 @@ final class Reporter {
   private final Map<String, TableNotes.Note> changed = new TreeMap<>();
   private long sent = System.nanoTime();
   private long idleSent = sent;
-  private boolean refused;
 
   Reporter(String device) {
     this.device = device;
@@ -61,9 +60,8 @@ final class Reporter {
         table, (_, _) -> note.equals(told.getOrDefault(table, TableNotes.Note.NONE)) ? null : note);
   }
 
-  /// The next connection may reach another release, or a restored base.
+  /// The next connection may reach a restored base.
   void disconnected() {
-    refused = false;
     told.replaceAll((_, _) -> UNKNOWN);
   }
 
@@ -71,7 +69,7 @@ final class Reporter {
   void send(Link link, List<Flow> tables, boolean now) throws SQLException {
     long time = System.nanoTime();
     boolean idleDue = time - idleSent >= IDLE_NANOS;
-    if (refused || !(idleDue || (!changed.isEmpty() && (now || time - sent >= CHANGE_NANOS)))) {
+    if (!(idleDue || (!changed.isEmpty() && (now || time - sent >= CHANGE_NANOS)))) {
       return;
     }
     sent = time;
@@ -90,8 +88,7 @@ final class Reporter {
     body.list(idle, table -> table.writeIdle(body));
     body.list(names, name -> requireNonNull(changed.get(name)).write(body.text(name)));
     try {
-      Bytes.In reply =
-          Messages.openReply(link.call(Messages.seal(Messages.WITH_FIELDS, Messages.STATUS, body)));
+      Bytes.In reply = Messages.openReply(link.call(Messages.seal(Messages.STATUS, body)));
       for (TableSender table : idle) {
         if (reply.count(1) == 1) {
           table.reportedIdle();
@@ -103,7 +100,6 @@ final class Reporter {
       if (Failure.ofBase(e).ofLink()) {
         throw e;
       }
-      refused = Messages.isTooNew(e);
       sent = time + IDLE_NANOS;
     }
   }

@@ -219,32 +219,24 @@ final class TableSender extends Flow {
     List<Outbox.Change> changes = new ArrayList<>(batch.changes());
     // A batch ends with the row that fills it.
     Outbox.Change last = changes.isEmpty() ? null : changes.getLast();
-    boolean large =
-        last != null
-            && !last.deleted()
-            && current.takesParts()
-            && Values.sizeOfAll(last.row()) > BatchSize.MAX;
+    boolean large = last != null && !last.deleted() && Values.sizeOfAll(last.row()) > BatchSize.MAX;
     if (large && last != null && tooLarge >= TOO_LARGE_ATTEMPTS) {
       changes.set(
           changes.size() - 1,
           new Outbox.Change(Outbox.Action.SET_ASIDE, last.syncId(), last.firstTime(), last.row()));
     }
     long start = System.nanoTime();
-    byte[] whole = current.takesParts() ? null : Messages.batch(current.shape(), session, batch);
     byte[] reply;
     try {
       reply =
-          whole != null
-              ? link.call(whole)
-              : parts.call(
-                  link,
-                  current.shape(),
-                  Messages.VERSION,
-                  Messages.BATCH,
-                  Messages.rows(current.shape(), session, batch, changes));
+          parts.call(
+              link,
+              current.shape(),
+              Messages.BATCH,
+              Messages.rows(current.shape(), session, batch, changes));
     } catch (SQLException e) {
       size.halve();
-      if (Failure.ofBase(e).tooLarge() && whole == null) {
+      if (Failure.ofBase(e).tooLarge()) {
         adapted =
             (String.valueOf(e.getMessage()).contains("max-request") && parts.shrink())
                 || (large && tooLarge++ < TOO_LARGE_ATTEMPTS);
@@ -258,7 +250,7 @@ final class TableSender extends Flow {
     synchronized (this) {
       sent += batch.changes().size();
 
-      bytes += whole != null ? whole.length : parts.sentBytes;
+      bytes += parts.sentBytes;
       outbox.delivered();
       outbox.rejected(Messages.readRejected(Messages.openReply(reply)));
     }

@@ -3,9 +3,6 @@ package dev.varve.sync;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.nio.ByteBuffer;
-import java.sql.SQLException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.NullMarked;
@@ -90,38 +87,6 @@ class MigrationTest {
       }
       assertSame(sync, "seed " + seed);
     }
-  }
-
-  @Test
-  void a_base_answers_a_device_of_version_1() throws SQLException {
-    String shape =
-        "0172067075626c69630174030202" + "74730b74696d657374616d70747a016e08736d616c6c696e740100";
-    Bytes.In welcome = receiveVersion1(Messages.HELLO, shape + "00");
-    String session =
-        HexFormat.of().formatHex(new Bytes.Out().number(welcome.number()).toByteArray());
-    var _ = welcome.number(); // The stream is random.
-    assertEquals(List.of(0L, 0L), List.of(welcome.number(), welcome.number()));
-    assertEquals(0, welcome.buffer().remaining());
-    String columns =
-        "0909 0000 0000 0000 0000 0000 0000 0000 0101 0909 0000 0000 0000 0000 0000 000f 0042 0040"
-            + " 0300 0007 0909 0000 0000 0000 0000 0000 0000 0000 0000";
-    Bytes.In reply =
-        receiveVersion1(
-            Messages.BATCH, shape + session + "0309000014020000" + columns.replace(" ", ""));
-    assertEquals(0, reply.buffer().remaining());
-    assertEquals(2, base.number("SELECT count(*) FROM t"));
-    assertEquals(7, base.number("SELECT sum(n) FROM t"));
-  }
-
-  /// Returns the reply after its version.
-  private Bytes.In receiveVersion1(int kind, String hex) throws SQLException {
-    Bytes.Out body = new Bytes.Out();
-    body.writeBytes(HexFormat.of().parseHex(hex));
-    byte[] message = Messages.seal(kind, body);
-    message[0] = 1;
-    Bytes.In reply = new Bytes.In(ByteBuffer.wrap(base.receive("NONE", message)));
-    assertEquals(1, reply.number());
-    return reply;
   }
 
   @Test

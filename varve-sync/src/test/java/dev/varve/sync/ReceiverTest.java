@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.UsageException;
+import dev.varve.sql.storage.outbox.Outbox;
 import dev.varve.sql.storage.outbox.RowIdentity;
 import dev.varve.sql.type.SqlException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,8 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What a base accepts, and from whom.
 class ReceiverTest {
@@ -208,7 +211,31 @@ class ReceiverTest {
     Bytes.Out body = new Bytes.Out();
     List<Shape.Field> fields = List.of(new Shape.Field(name, type));
     new Shape("r1", schema, name, RowIdentity.ROW, fields, List.of()).write(body);
-    return Messages.seal(Messages.HELLO, body.number(0).number(1).number(0).number(0).number(0));
+    body.number(0).number(1).number(0).number(0).number(0);
+    return Messages.seal(
+        Messages.HELLO, Messages.writeWriter(body, new Outbox.Writer(1, 0, 0, 0)).number(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, device", "2, device", "3, device", "5, base"})
+  void a_greeting_of_another_version_is_rejected_and_the_device_keeps_its_changes(
+      byte version, String outdated) {
+    device.run("CREATE TABLE kept (id int PRIMARY KEY)", "INSERT INTO kept VALUES (1), (2)");
+    try (Sync sync =
+        device.open(
+            Node.builder("r1", "kept"),
+            message -> {
+              message[0] = message[1] == Messages.HELLO ? version : message[0];
+              return base.receive("NONE", message);
+            })) {
+      assertEquals(
+          "cannot sync kept: the base speaks sync protocol 4, and the device %d; upgrade the %s. The device keeps its changes until then"
+              .formatted(version, outdated),
+          assertThrows(SyncException.class, sync::once).getMessage());
+    }
+    assertEquals(0, base.number("SELECT count(*) FROM pg_tables WHERE tablename = 'kept'"));
+    assertEquals(2, device.syncTo(base, Node.builder("r1", "kept")).getFirst().sent());
+    assertEquals(List.of("1", "2"), base.rows("SELECT id FROM kept ORDER BY id"));
   }
 
   @Test

@@ -278,30 +278,10 @@ class RecordingsTest {
       assertEquals(2, sync.once().size());
     }
     assertEquals(List.of("arm_a|null", "arm_b|null", "armour|null"), base.rows(errors));
-    byte[] foreign =
-        Messages.seal(
-            Messages.WITH_FIELDS, Messages.STATUS, new Bytes.Out().text("r2").number(0).number(0));
+    byte[] foreign = Messages.seal(Messages.STATUS, new Bytes.Out().text("r2").number(0).number(0));
     assertEquals(
         "42501",
         assertThrows(SQLException.class, () -> base.receive("fleet", foreign)).getSQLState());
-  }
-
-  @Test
-  void a_base_of_the_last_release_gets_the_rows() {
-    write(device, "t", 1, Map.of("/device", "probe"));
-    device.run("SELECT pin_range('t', to_timestamp(1), to_timestamp(2))");
-    try (Sync sync =
-        device.open(
-            Node.builder("r1", "t"),
-            message -> {
-              if (message[0] > Messages.WITH_WRITER) {
-                throw new SQLException("expected sync protocol 3, found 4", "0A000");
-              }
-              return base.receive("NONE", message);
-            })) {
-      assertEquals(1, sync.once().getFirst().sent());
-    }
-    assertEquals(List.of("probe"), base.rows("SELECT device_ FROM t"));
   }
 
   @Test
@@ -333,10 +313,7 @@ class RecordingsTest {
     IntStream.of(0, 1)
         .forEach(i ->
             messages.add(
-                Messages.seal(
-                    Messages.WITH_FIELDS,
-                    Messages.PART,
-                    Messages.request(shape, i).number(i).text("part"))));
+                Messages.seal(Messages.PART, Messages.request(shape, i).number(i).text("part"))));
     Random random = new Random(Samples.seed());
     for (int round = 0; round < 1000; round++) {
       Messages.Opened opened = Messages.open(messages.get(round % messages.size()), _ -> {});
@@ -346,7 +323,7 @@ class RecordingsTest {
       Bytes.Out body = new Bytes.Out();
       body.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
       try {
-        var _ = base.receive("NONE", Messages.seal(opened.version(), opened.kind(), body));
+        var _ = base.receive("NONE", Messages.seal(opened.kind(), body));
       } catch (SQLException e) {
         assertFalse(e.getSQLState().matches("(XX|38).*"), e::toString);
       }

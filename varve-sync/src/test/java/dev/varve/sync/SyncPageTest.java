@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 class SyncPageTest {
   private static final HexFormat HEX = HexFormat.of();
 
-  private static String body(byte[] message) {
+  private static String body(int kind, Bytes.Out content) {
+    byte[] message = Messages.seal(kind, content);
     ByteBuffer body = Messages.open(message, _ -> {}).body().buffer();
     byte[] bytes = new byte[body.remaining()];
     body.get(bytes);
@@ -61,10 +62,15 @@ class SyncPageTest {
         ByteBuffer.wrap(state).putLong(18, 9).putLong(42, 1000).putLong(66, 3);
         assertEquals(examples.get(1), HEX.formatHex(state));
         Messages.Claim claim = new Messages.Claim(3, new SyncGeneration(0, false, Long.MAX_VALUE));
-        assertEquals(examples.get(2), body(Messages.hello(shape, table, claim, null)));
+        assertEquals(
+            examples.get(2),
+            body(
+                Messages.HELLO,
+                Messages.greeting(shape, table, claim, new Outbox.Writer(6, 0, 0, 0))));
         Outbox.Progress progress = new Outbox.Progress(0, 0, Duration.ofMillis(20));
         Outbox.Batch batch = new Outbox.Batch(table, 3, 9, taken.changes(), 0, progress, false);
-        assertEquals(examples.get(3), body(Messages.batch(shape, 5, batch)));
+        assertEquals(
+            examples.get(3), body(Messages.BATCH, Messages.rows(shape, 5, batch, batch.changes())));
       }
     }
   }
