@@ -1,14 +1,14 @@
 package dev.varve.sync;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.varve.kv.ByteSize;
-import dev.varve.kv.StoreClosedException;
 import dev.varve.kv.UsageException;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
-import dev.varve.sql.storage.outbox.Outbox;
-import dev.varve.sql.type.SqlException;
+import dev.varve.sync.device.BaseAddress;
+import dev.varve.sync.device.DeviceSync;
+import dev.varve.sync.device.IncompleteException;
+import dev.varve.sync.device.Link;
+import dev.varve.sync.device.SyncPlan;
+import dev.varve.sync.protocol.Shape;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,11 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Sends tables of a device's database to a base, which is a Varve server or cluster, and receives
@@ -40,22 +36,10 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 /// @lifetime until [#close], which should precede that of the database
 public final class Sync implements AutoCloseable {
-  private static final long LOSS_REPORT_NANOS = 60_000_000_000L;
+  private final DeviceSync device;
 
-  private final Link link;
-  private final Sender sender;
-  private final Duration timeout;
-
-  /// Guards the sender. It is fair, so that [#once] gets its turn.
-  private final ReentrantLock lock = new ReentrantLock(true);
-
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private @Nullable Thread thread;
-
-  private Sync(Link link, Sender sender, Duration timeout) {
-    this.link = link;
-    this.sender = sender;
-    this.timeout = timeout;
+  private Sync(DeviceSync device) {
+    this.device = device;
   }
 
   /// Starts to describe a sync.
@@ -73,60 +57,11 @@ public final class Sync implements AutoCloseable {
 
   /// Sends changes on a background thread until [#close]. Failures are logged, shown by [#status]
   /// and retried.
-  public synchronized void start() {
-    requireOpen();
-    if (thread == null) {
-      thread = Thread.ofPlatform().daemon().name("varve-sync").start(this::run);
-    }
-  }
-
-  private void run() {
-    Map<String, TableStatus> earlier = new LinkedHashMap<>();
-    long checked = System.nanoTime() - LOSS_REPORT_NANOS;
+  public void start() {
     try {
-      for (long wait = 0; !closing.await(wait, TimeUnit.NANOSECONDS); ) {
-        try {
-          wait = locked(true, sender::step);
-          if (System.nanoTime() - checked >= LOSS_REPORT_NANOS) {
-            checked = System.nanoTime();
-            status().forEach(table -> report(table, earlier.put(table.table(), table)));
-          }
-        } catch (OutOfMemoryError _) {
-          wait = TimeUnit.SECONDS.toNanos(1); // The heap is usually full only for a moment.
-        }
-      }
-    } catch (InterruptedException | StoreClosedException _) {
-      // Nothing is left to send from.
-    }
-  }
-
-  private static void report(TableStatus table, @Nullable TableStatus before) {
-    System.Logger log = System.getLogger(Sync.class.getName());
-    if (table.lost() > (before == null ? 0 : before.lost())) {
-      log.log(
-          System.Logger.Level.WARNING,
-          "retention has removed %d rows of %s before they were sent"
-              .formatted(table.lost(), table.table()));
-    }
-    if (table.rejected() > (before == null ? 0 : before.rejected())) {
-      log.log(
-          System.Logger.Level.WARNING,
-          "the %s has rejected %d rows of %s: %s"
-              .formatted(
-                  table.incoming() ? "device" : "base",
-                  table.rejected(),
-                  table.table(),
-                  table.rejection()));
-    }
-  }
-
-  private <T> T locked(boolean logs, Supplier<T> action) {
-    lock.lock();
-    try {
-      sender.logs = logs;
-      return action.get();
-    } finally {
-      lock.unlock();
+      device.start();
+    } catch (IncompleteException e) {
+      throw new SyncException(e);
     }
   }
 
@@ -135,49 +70,7 @@ public final class Sync implements AutoCloseable {
   /// @throws SyncException if the base rejects the login, a table or a [row][TableStatus#rejected],
   ///   or if nothing has arrived for the [timeout][Builder#timeout]. The rest is sent first.
   public List<TableStatus> once() {
-    return locked(
-        false,
-        () -> {
-          sender.discover();
-          catchUp(sender.tables);
-          List<TableStatus> tables = status();
-          sender.discovery.problems.forEach((table, problem) -> {
-            throw new SyncException("cannot sync " + table + ": " + problem);
-          });
-          for (TableStatus table : tables) {
-            if (table.rejected() > 0 && table.incoming()) {
-              throw new SyncException(
-                  "cannot receive all of %s: the device has rejected %d rows (%s)"
-                      .formatted(table.table(), table.rejected(), table.rejection()));
-            } else if (table.rejected() > 0) {
-              throw new SyncException(
-                  "cannot sync all of %s: the base has rejected %d rows (%s); see varve_sync.rejected there"
-                      .formatted(table.table(), table.rejected(), table.rejection()));
-            }
-          }
-          requireWhole();
-          return tables;
-        });
-  }
-
-  /// Throws if rows have been lost since the last call, or the base needs a repair.
-  private void requireWhole() {
-    List<String> lines = new ArrayList<>();
-    for (Flow flow : sender.tables) {
-      if (flow instanceof TableSender table) {
-        long lost = table.takeLosses();
-        if (lost > 0) {
-          lines.add(
-              "cannot sync all of %s: %d rows were deleted before they were sent, by max_size, drop_chunks or a full disk; the base has the others"
-                  .formatted(table.name, lost));
-        } else if (table.needsRepair()) {
-          lines.add("cannot sync all of " + table.name + ": " + TableSender.NEEDS_REPAIR);
-        }
-      }
-    }
-    if (!lines.isEmpty()) {
-      throw new SyncException(String.join("; ", lines));
-    }
+    return completed(device::once).stream().map(TableStatus::of).toList();
   }
 
   /// Sends what is waiting, as [#once] does, and compares each table with the base's by checksums.
@@ -186,137 +79,33 @@ public final class Sync implements AutoCloseable {
   ///
   /// @throws SyncException if the tables cannot be sent or compared
   public List<TableCheck> check() {
-    return compare(Comparison.Mode.CHECK);
+    return completed(device::check).stream().map(TableCheck::of).toList();
   }
 
   /// Like [#check], but also sends missing and changed rows again, and deletes the base's extra
   /// rows. Returns the differences from before the repair. A received table gets the rows of the
   /// base, even if it has rows of its own.
   public List<TableCheck> repair() {
-    return compare(Comparison.Mode.REPAIR);
+    return completed(device::repair).stream().map(TableCheck::of).toList();
   }
 
-  private List<TableCheck> compare(Comparison.Mode mode) {
-    return locked(
-        false,
-        () -> {
-          sender.discover();
-          List<Flow> sent = sender.tables.stream().filter(TableSender.class::isInstance).toList();
-          catchUp(sent);
-          List<TableCheck> found = sender.forEach("check", (table, to) -> table.compare(to, mode));
-          if (mode == Comparison.Mode.REPAIR) {
-            catchUp(sender.tables);
-          }
-          return found;
-        });
-  }
-
-  private void catchUp(List<Flow> tables) {
+  private static <T> T completed(Supplier<T> call) {
     try {
-      sendThrough(tables, System.nanoTime());
-      // A row may have been rejected for lack of one that another table has sent since.
-      for (long before = Long.MAX_VALUE, left = rejected();
-          left > 0 && left < before;
-          left = rejected()) {
-        before = left;
-        var _ =
-            sender.forEach(
-                "sync",
-                (table, to) -> {
-                  if (tables.contains(table)) {
-                    table.retryRejected(to);
-                  }
-                  return true;
-                });
-      }
-    } finally {
-      sender.tables.forEach(Flow::flush);
-      sender.tellBase(true);
-    }
-  }
-
-  private long rejected() {
-    return sender.tables.stream().mapToLong(Flow::rejected).sum();
-  }
-
-  private void sendThrough(List<Flow> tables, long start) {
-    sender.hurry();
-    long advanced = System.nanoTime();
-    while (true) {
-      requireOpen();
-      List<Flow> open = tables.stream().filter(table -> !table.isCompleteSince(start)).toList();
-      if (open.isEmpty()) {
-        return;
-      }
-      long left = timeout.toNanos() - (System.nanoTime() - advanced);
-      if (left <= 0
-          || isLasting(sender.linkFailure)
-          || open.stream().allMatch(table -> isLasting(table.failure))) {
-        throw new SyncException(problems(open));
-      }
-      long before = sender.advances;
-      long wait = sender.step(tables);
-      advanced = sender.advances > before ? System.nanoTime() : advanced;
-      try {
-        var _ = closing.await(Math.min(wait, left), TimeUnit.NANOSECONDS);
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        throw new SyncException("the sync was interrupted");
-      }
-    }
-  }
-
-  private static boolean isLasting(@Nullable Failure failure) {
-    return failure != null && failure.lasting();
-  }
-
-  private String problems(List<Flow> open) {
-    Failure ofLink = sender.linkFailure;
-    if (ofLink != null) {
-      return "cannot sync with the base: " + ofLink.message();
-    }
-    List<String> lines = new ArrayList<>();
-    for (Flow table : open) {
-      Failure failure = table.failure;
-      lines.add(
-          "cannot sync "
-              + table.name
-              + ": "
-              + (failure != null
-                  ? failure.message()
-                  : "a transaction that writes to it stays open"));
-    }
-    return String.join("; ", lines);
-  }
-
-  private void requireOpen() {
-    if (sender.closed) {
-      throw new SyncException("the sync is closed");
+      return call.get();
+    } catch (IncompleteException e) {
+      throw new SyncException(e);
     }
   }
 
   /// Returns the progress of each table, by falling priority. It needs no connection.
   public List<TableStatus> status() {
-    return sender.tables.stream().map(table -> table.status(sender.linkFailure)).toList();
+    return device.status().stream().map(TableStatus::of).toList();
   }
 
   /// Stops at once. Call [#once] first to send what is waiting.
   @Override
-  public synchronized void close() {
-    if (sender.closed) {
-      return;
-    }
-    sender.closed = true;
-    closing.countDown();
-    link.close();
-    var _ =
-        locked(
-            false,
-            () -> {
-              link.disconnect();
-              sender.tables.forEach(Flow::close);
-              return true;
-            });
+  public void close() {
+    device.close();
   }
 
   /// The settings of a [Sync].
@@ -332,7 +121,7 @@ public final class Sync implements AutoCloseable {
     private @Nullable String password;
     private @Nullable Path trusted;
     private long bytesPerSecond;
-    private int rangeRows = Reconciliation.RANGE_ROWS;
+    private int rangeRows = SyncPlan.RANGE_ROWS;
     private Duration interval = Duration.ofSeconds(1);
     private Duration timeout = Duration.ofSeconds(30);
 
@@ -441,92 +230,28 @@ public final class Sync implements AutoCloseable {
     /// its open transactions.
     public Sync open(Database database) {
       Properties login = base.properties(password, trusted);
-      return open(
-          database,
-          () ->
-              new PgLink(
-                  base.jdbcUrl(),
-                  login,
-                  new PacedSockets.Pace(bytesPerSecond, !received.isEmpty()),
-                  timeout));
+      SyncPlan plan = plan();
+      return new Sync(plan.open(database, () -> plan.link(base, login)));
     }
 
     Sync open(Database database, Supplier<Link> links) {
+      return new Sync(plan().open(database, links));
+    }
+
+    private SyncPlan plan() {
       if (device == null || (tables.isEmpty() && received.isEmpty())) {
         throw new UsageException("a sync needs the device's name and at least one table");
       }
-      String name = device;
-      List<String> patterns =
-          tables.stream().filter(each -> TablePattern.parse(each) != null).toList();
-      List<String> named = tables.stream().filter(each -> !patterns.contains(each)).toList();
-      patterns.forEach(
-          each -> Registry.requireOrdinary(requireNonNull(TablePattern.parse(each)).schema()));
-      // An outbox stays, so none is opened unless every table can be synced.
-      List<Table> sent =
-          named.stream()
-              .map(table -> naming(table, () -> database.checkOutbox(table, filter(table))))
-              .toList();
-      sent.forEach(Shape::requireSendable);
-      List<Flow> senders = new ArrayList<>();
-      try {
-        for (String table : received) {
-          TableFetcher fetcher = fetcher(database, device, table);
-          senders.add(fetcher);
-          if (sent.stream().anyMatch(fetcher::writesTo)) {
-            throw new UsageException(table + " cannot be both sent and received");
-          }
-        }
-        for (String table : named) {
-          senders.add(naming(table, () -> sender(database, name, table, table)));
-        }
-      } catch (RuntimeException e) {
-        senders.forEach(Flow::close);
-        throw e;
-      }
-      Link link = links.get();
-      Discovery discovery =
-          new Discovery(
-              database,
-              patterns,
-              senders.stream().map(Flow::baseName).collect(Collectors.toSet()),
-              (table, pattern) -> {
-                Shape.requireSendable(database.checkOutbox(table, filter(pattern)));
-                return sender(database, name, table, pattern);
-              });
-      return new Sync(
-          link, new Sender(link, name, senders, discovery, interval.toNanos()), timeout);
-    }
-
-    /// @param added the name or pattern that has the table's settings
-    private TableSender sender(Database database, String name, String table, String added) {
-      Outbox outbox = database.outbox(table, filter(added));
-      return new TableSender(
-          name,
-          table,
-          Shape.name(outbox.schemaName(), outbox.table().name()),
-          priorities.getOrDefault(added, 0),
-          outbox,
-          bytesPerSecond);
-    }
-
-    private TableFetcher fetcher(Database database, String name, String table) {
-      int priority = priorities.getOrDefault(table, 0);
-      return naming(
-          table,
-          () -> new TableFetcher(database, name, table, priority, bytesPerSecond, rangeRows));
-    }
-
-    private String filter(String table) {
-      return filters.getOrDefault(table, "");
-    }
-
-    /// Adds the table's name to an action's error.
-    private static <T> T naming(String table, Supplier<T> action) {
-      try {
-        return action.get();
-      } catch (SqlException e) {
-        throw new SqlException(e.state(), "cannot sync " + table + ": " + e.reason(), e);
-      }
+      return new SyncPlan(
+          device,
+          List.copyOf(tables),
+          List.copyOf(received),
+          Map.copyOf(filters),
+          Map.copyOf(priorities),
+          bytesPerSecond,
+          rangeRows,
+          interval,
+          timeout);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.sync;
 
+import dev.varve.sync.device.TableProgress;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -26,15 +27,18 @@ public record TableStatus(
     long rejected,
     @Nullable String rejection,
     boolean incoming) {
-  /// Creates a status without rejected rows.
-  public TableStatus(
-      String table,
-      long sent,
-      long bytes,
-      long pending,
-      long lost,
-      Duration lag,
-      @Nullable String problem) {
-    this(table, sent, bytes, pending, lost, lag, problem, 0, null, false);
+  static TableStatus of(TableProgress table) {
+    long rejected = table.rejected().count();
+    return new TableStatus(
+        table.table(),
+        table.rows(),
+        table.bytes(),
+        table.backlog().pending(),
+        table.backlog().lost(),
+        table.backlog().lag(),
+        table.problem(),
+        rejected,
+        rejected == 0 ? null : table.rejected().reason(),
+        table.incoming());
   }
 }

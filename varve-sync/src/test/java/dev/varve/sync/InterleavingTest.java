@@ -3,6 +3,7 @@ package dev.varve.sync;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.sql.storage.outbox.Outbox;
+import dev.varve.sync.device.TableSender;
 import java.sql.SQLException;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;

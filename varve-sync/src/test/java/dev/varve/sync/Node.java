@@ -13,6 +13,7 @@ import dev.varve.sql.storage.RetentionClock;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
+import dev.varve.sync.device.Link;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.sql.storage.shard.TestShards;
+import dev.varve.sync.protocol.Messages;
 import dev.varve.testing.Samples;
 import java.sql.SQLException;
 import java.util.ArrayList;

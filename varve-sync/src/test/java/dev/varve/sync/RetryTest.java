@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sync.device.BatchSize;
+import dev.varve.sync.device.Failure;
+import dev.varve.sync.protocol.Messages;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.sql.SQLException;
@@ -77,9 +80,8 @@ final class RetryTest {
             "large",
             SqlState.UNDEFINED_TABLE,
             "lasting")
-        .forEach(
-            (state, expected) ->
-                assertEquals(expected, traits(Failure.ofDevice(new SqlException(state, "x")))));
+        .forEach((state, expected) ->
+            assertEquals(expected, traits(Failure.ofDevice(new SqlException(state, "x")))));
     assertEquals("lasting", traits(Failure.ofDevice(new IllegalStateException())));
   }
 
@@ -95,7 +97,7 @@ final class RetryTest {
     size.took(5 * SECOND, false);
     assertEquals(8000, size.bytes());
     IntStream.range(0, 20).forEach(_ -> size.took(0, true));
-    assertEquals(BatchSize.MAX, size.bytes());
+    assertEquals(Messages.BATCH_BYTES_MAX, size.bytes());
   }
 
   @Test

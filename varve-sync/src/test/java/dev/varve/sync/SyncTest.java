@@ -13,6 +13,8 @@ import dev.varve.sql.function.ScalarFunction;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sync.protocol.Messages;
+import dev.varve.sync.protocol.SqlNames;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -229,7 +231,7 @@ class SyncTest {
     sync();
     assertSame(
         device.session.schema().table("t").columns().stream()
-            .map(column -> Statements.name(column.name()) + "::text || ''")
+            .map(column -> SqlNames.name(column.name()) + "::text || ''")
             .collect(Collectors.joining(", ")));
     device.syncTo(base, Node.builder("r2", "t"));
 

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.sync.device.PacedSockets;
+import dev.varve.sync.device.PgLink;
+import dev.varve.sync.protocol.Messages;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
