@@ -2,6 +2,7 @@ package dev.varve.mcap;
 
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.McapRecord;
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;

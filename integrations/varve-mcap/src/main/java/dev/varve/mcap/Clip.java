@@ -1,6 +1,7 @@
 package dev.varve.mcap;
 
 import dev.varve.kv.UsageException;
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.SqlResult;

@@ -6,7 +6,8 @@ import dev.varve.mcap.file.RecordKind;
 import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
-import dev.varve.sql.catalog.Table;
+import dev.varve.mcap.table.Sql;
+import dev.varve.mcap.upgrade.RowTopicTable;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.Cutter;
 import dev.varve.sql.ingest.LongArray;
@@ -38,15 +39,18 @@ final class ImportedRows {
   /// A topic's table and counters.
   static final class Target {
     final String table;
-    final @Nullable ReleasedTopicTable released;
+
+    /// Null for a time series.
+    final @Nullable RowTopicTable rowTable;
+
     long messages;
     long added;
     long undecoded;
     String reason = "";
 
-    Target(String table, @Nullable ReleasedTopicTable released) {
+    Target(String table, @Nullable RowTopicTable rowTable) {
       this.table = table;
-      this.released = released;
+      this.rowTable = rowTable;
     }
 
     void undecoded(String why) {
@@ -73,7 +77,7 @@ final class ImportedRows {
   private final SeriesWriter writer;
   private final long batchBytes;
   private final List<Reading> readings = new ArrayList<>();
-  private final List<Runnable> releasedRows = new ArrayList<>();
+  private final List<Runnable> rowInserts = new ArrayList<>();
   private long bytes;
 
   ImportedRows(Sql sql, Catalog catalog, boolean compact) {
@@ -90,7 +94,7 @@ final class ImportedRows {
     Target target = targets.computeIfAbsent(channel.topic(), this::target);
     Source source =
         new Source(id, channel.stored(), channel.encoding().equals("cdr"), decoder, target);
-    if (target.released == null) {
+    if (target.rowTable == null) {
       catalog.useSeries();
       Map<String, Object> fields =
           ownFields(
@@ -103,10 +107,7 @@ final class ImportedRows {
 
   private Target target(String topic) {
     String name = catalog.tableOf(topic);
-    Table table = sql.session().schema().findTable(name);
-    return new Target(
-        name,
-        table == null || table.series() != null ? null : new ReleasedTopicTable(sql, topic, name));
+    return new Target(name, RowTopicTable.find(sql, topic, name));
   }
 
   private Map<String, Object> ownFields(long channel, long ordinal, McapRecord message) {
@@ -136,7 +137,7 @@ final class ImportedRows {
       source.target.undecoded(String.valueOf(e.getMessage()));
       add(source, ordinal, message, Map.of(), null);
     }
-    if (bytes >= batchBytes || readings.size() + releasedRows.size() >= BATCH_MESSAGES) {
+    if (bytes >= batchBytes || readings.size() + rowInserts.size() >= BATCH_MESSAGES) {
       commit();
     }
   }
@@ -163,24 +164,22 @@ final class ImportedRows {
     }
     target.added++;
     bytes += 2L * message.bytes("data").length + FIELD_BYTES * (decoded.size() + 8L);
-    ReleasedTopicTable released = target.released;
-    if (released != null) {
-      releasedRows.add(
-          () -> {
-            if (!released.insert(catalog.fileId, ordinal, source.id, message, decoded)) {
-              target.undecoded(TOO_WIDE);
-            }
-          });
+    RowTopicTable rowTable = target.rowTable;
+    if (rowTable != null) {
+      rowInserts.add(() -> {
+        if (!rowTable.insert(time, catalog.fileId, ordinal, source.id, message, decoded)) {
+          target.undecoded(TOO_WIDE);
+        }
+      });
       return;
     }
     Map<String, Object> fields = ownFields(source.id, ordinal, message);
-    decoded.forEach(
-        (field, value) ->
-            fields.put(
-                field.path(),
-                !compact && value instanceof LongArray array
-                    ? Objects.requireNonNullElse(array.json().get(), value)
-                    : value));
+    decoded.forEach((field, value) ->
+        fields.put(
+            field.path(),
+            !compact && value instanceof LongArray array
+                ? Objects.requireNonNullElse(array.json().get(), value)
+                : value));
     if (holes == null) {
       Cutter.addWhole(ByteBuffer.wrap(message.bytes("data")), source.channel, fields);
     } else {
@@ -190,7 +189,7 @@ final class ImportedRows {
   }
 
   void commit() {
-    sql.session().atomically(() -> releasedRows.forEach(Runnable::run));
+    sql.session().atomically(() -> rowInserts.forEach(Runnable::run));
     SeriesWriter.Outcome outcome = writer.write(readings);
     if (outcome.reason() != null) {
       throw new SqlException(
@@ -202,7 +201,7 @@ final class ImportedRows {
           .filter(each -> each.table.equals(reading.table()))
           .forEach(each -> each.undecoded(TOO_WIDE));
     }
-    releasedRows.clear();
+    rowInserts.clear();
     readings.clear();
     bytes = 0;
   }

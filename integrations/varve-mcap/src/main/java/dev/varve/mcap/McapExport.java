@@ -6,6 +6,7 @@ import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.MessageTable.Message;
 import dev.varve.mcap.file.McapWriter;
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -54,7 +55,7 @@ public final class McapExport {
       Duration after,
       boolean partial) {
     /// Selects every message.
-    public static final Selection ALL = new Selection(Instant.MIN, Instant.MAX, Set.of());
+    public static final Selection ALL = of(Instant.MIN, Instant.MAX, Set.of());
 
     /// Rejects an empty time range.
     public Selection {
@@ -69,21 +70,9 @@ public final class McapExport {
     }
 
     /// Selects one range of all devices.
-    public Selection(Instant start, Instant end, Set<String> topics) {
-      this(start, end, topics, Set.of(), false, null, Duration.ZERO, Duration.ZERO);
-    }
-
-    /// Creates a selection that must be exported completely.
-    public Selection(
-        Instant start,
-        Instant end,
-        Set<String> topics,
-        Set<String> devices,
-        boolean pinned,
-        @Nullable String query,
-        Duration before,
-        Duration after) {
-      this(start, end, topics, devices, pinned, query, before, after, false);
+    public static Selection of(Instant start, Instant end, Set<String> topics) {
+      return new Selection(
+          start, end, topics, Set.of(), false, null, Duration.ZERO, Duration.ZERO, false);
     }
 
     /// Returns a copy with the given [#partial].
@@ -323,7 +312,7 @@ public final class McapExport {
                 + from.table.name
                 + " at "
                 + Instant.EPOCH.plusNanos(message.time())
-                + ", which was recorded before release 0.4.0 or whose values were changed or"
+                + ", which was recorded without its message or whose values were changed or"
                 + " dropped");
       }
       skipped.merge(from.table.name, 1L, Long::sum);

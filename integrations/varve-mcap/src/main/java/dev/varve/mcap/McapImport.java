@@ -11,6 +11,7 @@ import dev.varve.mcap.file.RecordKind;
 import dev.varve.mcap.file.RecordSource;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.StandardTypes;
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -227,20 +228,17 @@ public final class McapImport {
       problems.accept("skipped messages whose channel is not defined in the file");
     }
     sql.session()
-        .atomically(
-            () -> {
-              rows.targets.forEach(
-                  (topic, target) -> {
-                    if (target.released == null) {
-                      catalog.columns(topic, sql.session().schema().table(target.table));
-                    }
-                  });
-              catalog.finish();
-            });
+        .atomically(() -> {
+          rows.targets.forEach((topic, target) -> {
+            if (target.rowTable == null) {
+              catalog.columns(topic, sql.session().schema().table(target.table));
+            }
+          });
+          catalog.finish();
+        });
     List<Topic> topics = new ArrayList<>();
-    rows.targets.forEach(
-        (name, t) ->
-            topics.add(new Topic(name, t.table, t.messages, t.added, t.undecoded, t.reason)));
+    rows.targets.forEach((name, t) ->
+        topics.add(new Topic(name, t.table, t.messages, t.added, t.undecoded, t.reason)));
     return List.copyOf(topics);
   }
 

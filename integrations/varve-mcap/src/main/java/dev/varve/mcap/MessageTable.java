@@ -1,17 +1,17 @@
 package dev.varve.mcap;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.mcap.table.MessageColumns;
+import dev.varve.mcap.table.Sql;
+import dev.varve.mcap.upgrade.RowTopicTable;
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.Template;
 import dev.varve.sql.session.SqlResult;
-import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.StreamedBytes;
 import dev.varve.sql.type.time.SeriesTimes;
@@ -20,8 +20,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,57 +60,32 @@ final class MessageTable {
   final int id;
   final String name;
 
-  /// By the id in templates, or in a released table by `channel_id`.
-  final Map<Long, Channel> channels = new LinkedHashMap<>();
+  /// By the id in templates.
+  final Map<Long, Channel> channels;
 
   final boolean hasDevices;
 
   private final Sql sql;
   private final String qualified;
   private final Column time;
-  private final boolean released;
 
   /// The columns that are read after the time. `paths` and `hashes` have the same order.
-  private final List<String> columns = new ArrayList<>();
+  private final List<String> columns;
 
-  private final List<String> paths = new ArrayList<>();
+  private final List<String> paths;
   private final int[] hashes;
   private final Map<String, Integer> ownHashes = new HashMap<>();
 
-  private MessageTable(Sql sql, Table table) {
+  private MessageTable(Sql sql, Table table, MessageColumns fields) {
     this.sql = sql;
     id = table.id();
     name = table.name();
     qualified = qualified(sql.session().schema(), table);
-    released = table.series() == null;
     time = table.columns().get(Math.max(0, table.timeColumn()));
-    Set<String> plain = new HashSet<>();
-    for (Column column : table.columns()) {
-      RecordedField field = RecordedField.of(table, column);
-      if (field != null) {
-        columns.add(Names.quote(column.name()));
-        paths.add(field.path());
-        field
-            .channels()
-            .forEach(
-                (id, text) -> channels.put(HexFormat.fromHexDigitsToLong(id), Channel.parse(text)));
-      } else {
-        plain.add(column.name());
-      }
-    }
-    if (released) {
-      paths.addAll(
-          List.of(
-              Reading.LOG_TIME,
-              "file_id",
-              "ordinal",
-              "channel_id",
-              "sequence",
-              "publish_time",
-              Reading.RAW));
-      columns.addAll(paths);
-    }
-    hasDevices = !released && plain.containsAll(Set.of("device", "sync_id"));
+    columns = fields.expressions();
+    paths = fields.paths();
+    channels = fields.channels();
+    hasDevices = fields.hasDevices();
     hashes = paths.stream().mapToInt(Template::hash).toArray();
   }
 
@@ -133,7 +106,7 @@ final class MessageTable {
     Set<String> topics = new HashSet<>();
     for (Table table : schema.tables()) {
       if (hasChannels(table) && sql.mayRead(schema.entry(table.id()))) {
-        tables.add(new MessageTable(sql, table));
+        tables.add(new MessageTable(sql, table, MessageColumns.of(table)));
         tables.getLast().channels.values().forEach(channel -> topics.add(channel.topic()));
       }
     }
@@ -144,32 +117,14 @@ final class MessageTable {
       Table table = schema.findTable(row.text(1));
       if (table == null && !topics.contains(row.text(0))) {
         missing.put(row.text(0), row.text(1));
-      } else if (table != null && table.series() == null && sql.mayRead(schema.entry(table.id()))) {
-        tables.add(released(sql, table, row.text(0)));
+      } else if (table != null
+          && RowTopicTable.matches(table)
+          && sql.mayRead(schema.entry(table.id()))) {
+        tables.add(new MessageTable(sql, table, RowTopicTable.messageColumns(sql, row.text(0))));
       }
     }
     tables.sort(Comparator.comparing(table -> table.qualified));
     return tables;
-  }
-
-  private static MessageTable released(Sql sql, Table table, String topic) {
-    MessageTable messages = new MessageTable(sql, table);
-    for (Sql.Row row :
-        sql.rows(
-            "SELECT id, encoding, schema_name, schema_encoding, schema_data, metadata FROM"
-                + " mcap_channels WHERE topic = ? ORDER BY id",
-            topic)) {
-      messages.channels.put(
-          row.number(0),
-          new Channel(
-              topic,
-              row.text(1),
-              row.text(2),
-              row.text(3),
-              new String(row.bytes(4), ISO_8859_1),
-              Channel.strings((Json) row.get(5))));
-    }
-    return messages;
   }
 
   boolean isImported() {
@@ -244,15 +199,13 @@ final class MessageTable {
 
   /// Opens the last rows of a channel in a range of ticks, newest first.
   SqlResult latest(@Nullable String device, long from, long to, long channel, long count) {
-    return released
-        ? messages(device, from, to, "AND channel_id = ? ORDER BY 1 DESC LIMIT ?", channel, count)
-        : messages(
-            device,
-            from,
-            to,
-            "AND substr(" + column(Reading.MESSAGE) + ", 1, 9) = ? ORDER BY 1 DESC LIMIT ?",
-            Template.prefix(channel),
-            count);
+    return messages(
+        device,
+        from,
+        to,
+        "AND substr(" + column(Reading.MESSAGE) + ", 1, 9) = ? ORDER BY 1 DESC LIMIT ?",
+        Template.prefix(channel),
+        count);
   }
 
   private SqlResult messages(
@@ -279,13 +232,12 @@ final class MessageTable {
     }
     long tick = SeriesTimes.ticks(requireNonNull(row[0]));
     long logTime = number(values, Reading.LOG_TIME, nanos(tick));
-    Object stored = values.get(hash(released ? Reading.RAW : Reading.MESSAGE));
+    Object stored = values.get(hash(Reading.MESSAGE));
     byte[] bytes =
         stored instanceof byte[] || stored instanceof StreamedBytes
             ? StreamedBytes.whole(stored)
             : new byte[0];
-    Channel channel =
-        channels.get(released ? number(values, "channel_id", 0) : Template.channelOf(bytes));
+    Channel channel = channels.get(Template.channelOf(bytes));
     if (channel != null
         && channel.topic().isEmpty()
         && values.get(hash(Reading.TOPIC)) instanceof String topic) {
@@ -300,7 +252,7 @@ final class MessageTable {
         number(values, "publish_time", logTime),
         number(values, "sequence", 0),
         channel,
-        released ? bytes : Template.rebuild(bytes, values));
+        Template.rebuild(bytes, values));
   }
 
   private int hash(String path) {

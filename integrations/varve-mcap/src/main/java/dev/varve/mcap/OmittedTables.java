@@ -1,5 +1,6 @@
 package dev.varve.mcap;
 
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ingest.Reading;

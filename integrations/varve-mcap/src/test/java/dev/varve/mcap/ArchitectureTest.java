@@ -17,6 +17,10 @@ class ArchitectureTest {
         Map.of(
             "dev.varve.mcap",
             "mcap.*|sql.*|kv",
+            "dev.varve.mcap.upgrade",
+            "mcap.(upgrade|table|file|message)|sql.*",
+            "dev.varve.mcap.table",
+            "mcap.table|sql.*|kv",
             "dev.varve.mcap.file",
             "mcap.file|zstd|kv",
             "dev.varve.mcap.message",

@@ -208,7 +208,7 @@ class McapImportTest {
         McapExport.run(database, McapExport.Selection.ALL.withPartial(true), out, _ -> true);
     assertEquals(Set.of("old", "renamed"), report.omitted().keySet());
     assertEquals(List.of("notes"), report.otherTables());
-    var topic = new McapExport.Selection(Instant.MIN, Instant.MAX, Set.of("/t"));
+    var topic = McapExport.Selection.of(Instant.MIN, Instant.MAX, Set.of("/t"));
     assertEquals(1, McapExport.run(database, topic, out, _ -> true).messages());
   }
 
@@ -236,7 +236,7 @@ class McapImportTest {
         });
     load(file);
     var range =
-        new McapExport.Selection(
+        McapExport.Selection.of(
             Instant.ofEpochSecond(0, 1500), Instant.ofEpochSecond(0, 4200), Set.of());
     Path copy = Recordings.export(database, range, temporary.resolve("out.mcap"));
     assertEquals(Recordings.messages(file).reversed().subList(15, 42), Recordings.messages(copy));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.mcap.file.McapRecord;
+import dev.varve.mcap.table.Sql;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.type.ArrayValue;
@@ -181,11 +182,10 @@ class PublishedRecordingsTest {
       }
       Map<String, String> wanted = leaves("", message);
       assertEquals(wanted.keySet(), actual.keySet(), topic.name());
-      wanted.forEach(
-          (path, value) ->
-              assertTrue(
-                  same(value, requireNonNull(actual.get(path))),
-                  topic.name() + path + ": " + value + " != " + actual.get(path)));
+      wanted.forEach((path, value) ->
+          assertTrue(
+              same(value, requireNonNull(actual.get(path))),
+              topic.name() + path + ": " + value + " != " + actual.get(path)));
     }
   }
 

@@ -249,7 +249,7 @@ string s\
     assertEquals(
         "15:0 15:1 15:12 15:15",
         texts(
-            new McapExport.Selection(
+            McapExport.Selection.of(
                 Instant.ofEpochSecond(15), Instant.ofEpochSecond(16), Set.of())));
     assertEquals(
         "4:0 4:1 4:2 4:4 5:5 6:6 34:32 34:34 35:35",
@@ -262,7 +262,8 @@ string s\
                 false,
                 "SELECT ts FROM scan WHERE value IN (5, 35, 6) ORDER BY value % 2",
                 Duration.ofSeconds(1),
-                Duration.ZERO)));
+                Duration.ZERO,
+                false)));
     query("SELECT pin_range(to_timestamp(38), 'infinity')");
     assertEquals(
         "38:32 38:38 39:39",
@@ -275,7 +276,8 @@ string s\
                 true,
                 null,
                 Duration.ZERO,
-                Duration.ZERO)));
+                Duration.ZERO,
+                false)));
   }
 
   @Test
@@ -301,7 +303,7 @@ string s\
     assertEquals("[[[-1,5], 6]]", query("SELECT r, length(raw) FROM t"));
     assertEquals(Recordings.messages(file), Recordings.messages(export(McapExport.Selection.ALL)));
     assertTrue(
-        texts(new McapExport.Selection(Instant.ofEpochSecond(9), Instant.MAX, Set.of()))
+        texts(McapExport.Selection.of(Instant.ofEpochSecond(9), Instant.MAX, Set.of()))
             .startsWith("9:"));
   }
 }

@@ -171,9 +171,8 @@ final class MqttSource implements Source {
     return new Client(
         mqtt.toRx()
             .publishes(MqttGlobalPublishFilter.ALL, true)
-            .doOnNext(
-                each ->
-                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
+            .doOnNext(each ->
+                accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
         () ->
             mqtt.connectWith()
                 .cleanStart(false)
@@ -201,9 +200,8 @@ final class MqttSource implements Source {
     return new Client(
         mqtt.toRx()
             .publishes(MqttGlobalPublishFilter.ALL, true)
-            .doOnNext(
-                each ->
-                    accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
+            .doOnNext(each ->
+                accept(each.getTopic(), each.getPayload(), each.getQos(), each::acknowledge)),
         () ->
             mqtt.connectWith()
                 .cleanSession(false)
@@ -291,7 +289,7 @@ final class MqttSource implements Source {
         // In a persistent session, a subscription would wait for the next connection.
         CompletableFuture.anyOf(subscribed, lost).get();
       }
-      // A session from an earlier release has a subscription for every pattern.
+      // The broker's session may have a subscription for a pattern that another one covers.
       for (String topic : subscription.topics()) {
         if (!filters.contains(topic)) {
           CompletableFuture.anyOf(client.unsubscribe().apply(topic), lost).get();

@@ -66,7 +66,7 @@ final class TopicTables {
         : topic.length() > 1000 ? choose(topic) : names.computeIfAbsent(topic, this::choose);
   }
 
-  /// Release 0.3.0 has imported topics into row tables, which take only the messages of files.
+  /// A row table of imported messages takes only those of files.
   private String choose(String topic) {
     String name = Origin.RECORDER.name(topic);
     Table table = session.schema().findTable(name);

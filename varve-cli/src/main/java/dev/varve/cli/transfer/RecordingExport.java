@@ -200,7 +200,7 @@ public final class RecordingExport {
                     + Amounts.count(rows, "row")
                     + " of "
                     + table
-                    + ": they were recorded before release 0.4.0, or their values were changed"
+                    + ": they were recorded without their messages, or their values were changed"
                     + " or dropped"));
   }
 

@@ -1,9 +1,9 @@
-package dev.varve.mcap;
+package dev.varve.mcap.table;
 
 import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ingest.Channel;
-import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,6 +40,7 @@ public record MessageColumns(
         plain.add(column.name());
       }
     }
-    return new MessageColumns(expressions, paths, channels, plain.containsAll(Set.of("device", "sync_id")));
+    return new MessageColumns(
+        expressions, paths, channels, plain.containsAll(Set.of("device", "sync_id")));
   }
 }

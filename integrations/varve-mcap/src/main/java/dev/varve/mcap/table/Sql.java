@@ -1,4 +1,4 @@
-package dev.varve.mcap;
+package dev.varve.mcap.table;
 
 import static java.util.Objects.requireNonNull;
 
@@ -12,40 +12,40 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Short forms for running statements on one session.
-record Sql(Session session) {
+public record Sql(Session session) {
   /// A result row, read by position.
-  record Row(List<@Nullable Object> values) {
-    Object get(int column) {
+  public record Row(List<@Nullable Object> values) {
+    public Object get(int column) {
       return requireNonNull(values.get(column));
     }
 
-    long number(int column) {
+    public long number(int column) {
       return ((Number) get(column)).longValue();
     }
 
-    String text(int column) {
+    public String text(int column) {
       return (String) get(column);
     }
 
-    byte[] bytes(int column) {
+    public byte[] bytes(int column) {
       return (byte[]) get(column);
     }
   }
 
-  long update(String sql, @Nullable Object... parameters) {
+  public long update(String sql, @Nullable Object... parameters) {
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.updateCount();
     }
   }
 
-  List<Row> rows(String sql, @Nullable Object... parameters) {
+  public List<Row> rows(String sql, @Nullable Object... parameters) {
     try (SqlResult result = session.execute(sql, parameters)) {
       return result.toList().stream().map(Row::new).toList();
     }
   }
 
   /// Returns how many bytes of messages a job should hold at a time.
-  long workingBytes() {
+  public long workingBytes() {
     return Math.clamp(
         session.runStatement(context -> context.store().options().memory().bytes()) / 16,
         256 << 10,
@@ -53,21 +53,21 @@ record Sql(Session session) {
   }
 
   /// Returns whether a relation exists and the user may read it.
-  boolean mayRead(@Nullable Entry relation) {
+  public boolean mayRead(@Nullable Entry relation) {
     return relation != null
         && session.runStatement(context -> context.rights().allows(relation, Privilege.SELECT));
   }
 
-  boolean mayRead(String table) {
+  public boolean mayRead(String table) {
     return mayRead(session.schema().findRelation(session.schema().typedName(table)));
   }
 
-  boolean hasTable(String name) {
+  public boolean hasTable(String name) {
     return session.schema().findTable(name) != null;
   }
 
   /// Returns an unused name that needs no quotes: `/Left/imu` becomes `left_imu`.
-  static String freeName(String path, Predicate<String> isTaken) {
+  public static String freeName(String path, Predicate<String> isTaken) {
     String name = Origin.IMPORT.name(path);
     for (int n = 2; isTaken.test(name); n++) {
       name = Origin.IMPORT.name(path, n);

@@ -1,22 +1,25 @@
-package dev.varve.mcap;
+package dev.varve.mcap.upgrade;
 
-import java.time.Instant;
-import dev.varve.sql.catalog.Table;
-import dev.varve.sql.ingest.Channel;
-import dev.varve.sql.ingest.Reading;
-import dev.varve.sql.type.Json;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
+import dev.varve.mcap.table.MessageColumns;
+import dev.varve.mcap.table.Sql;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ingest.ByteRange;
+import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.FieldTypes;
 import dev.varve.sql.ingest.LongArray;
+import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Casts;
+import dev.varve.sql.type.Json;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.StreamedBytes;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It is not converted, because its key and column types are what the user's queries, views and
 /// devices rely on. Imports continue it, and it gains a column for each new field.
-final class RowTopicTable {
+public final class RowTopicTable {
   private static final String KEY = "ts, log_time, file_id, ordinal";
   private static final String PAYLOAD = "channel_id, sequence, publish_time, raw";
 
@@ -74,7 +77,9 @@ final class RowTopicTable {
 
   /// Opens a topic's table for an import, or returns null if it does not have this form.
   public static @Nullable RowTopicTable find(Sql sql, String topic, String name) {
-    return matches(sql.session().schema().findTable(name)) ? new RowTopicTable(sql, topic, name) : null;
+    return matches(sql.session().schema().findTable(name))
+        ? new RowTopicTable(sql, topic, name)
+        : null;
   }
 
   /// Presents such a table as a time series would be, in which `raw` has each whole message.
@@ -134,22 +139,26 @@ final class RowTopicTable {
   }
 
   /// Returns whether every field has a column.
-  boolean insert(
-      Instant timestamp, long fileId, long ordinal, long channelId, McapRecord message, Map<Field, Object> decoded) {
+  public boolean insert(
+      Instant timestamp,
+      long fileId,
+      long ordinal,
+      long channelId,
+      McapRecord message,
+      Map<Field, Object> decoded) {
     Map<Field, Object> fields = new LinkedHashMap<>();
-    decoded.forEach(
-        (field, value) -> {
-          Object stored =
-              switch (value) {
-                case ArrayValue array -> Casts.convert(array, SqlType.JSON);
-                case LongArray array -> array.json().get();
-                case ByteRange bytes -> StreamedBytes.whole(bytes);
-                default -> value;
-              };
-          if (stored != null) {
-            fields.put(new Field(field.path(), FieldTypes.of(stored)), stored);
-          }
-        });
+    decoded.forEach((field, value) -> {
+      Object stored =
+          switch (value) {
+            case ArrayValue array -> Casts.convert(array, SqlType.JSON);
+            case LongArray array -> array.json().get();
+            case ByteRange bytes -> StreamedBytes.whole(bytes);
+            default -> value;
+          };
+      if (stored != null) {
+        fields.put(new Field(field.path(), FieldTypes.of(stored)), stored);
+      }
+    });
     boolean fits = addColumns(fields.keySet());
     long time = message.number("log_time");
     List<@Nullable Object> values = new ArrayList<>();

@@ -1,0 +1,5 @@
+/// Reads and continues the tables that earlier releases have imported.
+@NullMarked
+package dev.varve.mcap.upgrade;
+
+import org.jspecify.annotations.NullMarked;
