@@ -29,9 +29,9 @@ final class ArchitectureTest {
   private static final List<List<String>> PROTOCOLS =
       List.of(
           packages(
-              "redis.dump redis.data redis.script redis.wire redis.migration redis.tables"
-                  + " redis.partition redis.transaction redis.client redis.session redis.cluster"
-                  + " redis.admin redis.resp"),
+              "redis.upgrade redis.dump redis.data redis.script redis.wire redis.migration"
+                  + " redis.tables redis.partition redis.transaction redis.client redis.session"
+                  + " redis.cluster redis.admin redis.resp"),
           packages("pg.arrow pg"),
           packages("http.influx http"));
 

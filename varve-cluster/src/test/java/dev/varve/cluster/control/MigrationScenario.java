@@ -15,6 +15,7 @@ import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
 import dev.varve.server.datatype.StringValue;
 import dev.varve.server.redis.partition.Ownership;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.writepath.NotCommittedException;
 import dev.varve.simulation.Nemesis;
@@ -176,7 +177,8 @@ final class MigrationScenario {
     }
     settle();
     for (SimulatedShard shard : shards.values()) {
-      Databases stored = new Databases(shard.truth.data.copy(), KeyListener.NONE, 1 << 20);
+      Databases stored =
+          new Databases(shard.truth.data.copy(), new DataUpgrade(), KeyListener.NONE, 1 << 20);
       keys.stream()
           .filter(key -> layout().shardOf(Slots.of(key)) != shard.id)
           .forEach(key ->
@@ -204,7 +206,8 @@ final class MigrationScenario {
   private String stored(byte[] key) {
     MapView data = shards.get(layout().shardOf(Slots.of(key))).truth.data.copy();
     StringValue value =
-        new StringValue(new Databases(data, KeyListener.NONE, 1 << 20).get(0).entry(key));
+        new StringValue(
+            new Databases(data, new DataUpgrade(), KeyListener.NONE, 1 << 20).get(0).entry(key));
     return value.exists() ? new String(value.bytes(), UTF_8) : "";
   }
 

@@ -16,6 +16,7 @@ import dev.varve.server.redis.partition.Participant;
 import dev.varve.server.redis.partition.Responses;
 import dev.varve.server.redis.partition.Step;
 import dev.varve.server.redis.partition.Transfer;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.reply.Reply;
@@ -53,7 +54,7 @@ final class SimulatedLeader implements Transfer.Surroundings, Participant.Surrou
     run = host.tasks.run();
     node = host.tasks.node();
     view = shard.on(node).data.copy();
-    databases = new Databases(view, KeyListener.NONE, 1 << 20);
+    databases = new Databases(view, new DataUpgrade(), KeyListener.NONE, 1 << 20);
     ownership = new Ownership(view, shard.id);
     // As with real data, a chunk takes several pages, and its digest covers only the beginning.
     transfer = new Transfer(databases, ownership, this, new Transfer.Sizes(1, 1));
@@ -117,7 +118,7 @@ final class SimulatedLeader implements Transfer.Surroundings, Participant.Surrou
   public List<Operation.Result> evaluate(Hold hold, Step step) {
     List<Operation.Result> results = new ArrayList<>();
     if (!step.operations().isEmpty()) {
-      Databases trial = new Databases(view.copy(), KeyListener.NONE, 1 << 20);
+      Databases trial = new Databases(view.copy(), new DataUpgrade(), KeyListener.NONE, 1 << 20);
       hold.record(
           trial,
           () -> {

@@ -29,7 +29,7 @@ record Blocks(int length, int covered, boolean split) {
         : new Blocks(length, 0, true);
   }
 
-  static boolean isBody(int bodyBytes) {
+  private static boolean isBody(int bodyBytes) {
     return bodyBytes == BODY_BYTES;
   }
 
@@ -39,7 +39,7 @@ record Blocks(int length, int covered, boolean split) {
 
   /// Returns whether a value of this length belongs in blocks.
   static boolean suit(Storage storage, int length) {
-    return storage.tuning.exceeds(Threshold.INLINE_STRING_BYTES, length) && storage.mayUseLatest();
+    return storage.tuning.exceeds(Threshold.INLINE_STRING_BYTES, length);
   }
 
   static int count(int length) {
@@ -63,7 +63,6 @@ record Blocks(int length, int covered, boolean split) {
   /// Writes a value over `reused` blocks, and returns its body.
   static byte[] write(Entry entry, byte[] value, int reused) {
     Parts parts = entry.parts();
-    entry.storage().upgradeToLatest();
     if (reused == 0) {
       parts.newNumber();
     }

@@ -6,8 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Reads and writes big-endian fields in byte arrays.
-final class Bytes {
-  static final byte[] EMPTY = {};
+public final class Bytes {
+  public static final byte[] EMPTY = {};
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -16,7 +16,7 @@ final class Bytes {
 
   private Bytes() {}
 
-  static int intAt(byte[] bytes, int at) {
+  public static int intAt(byte[] bytes, int at) {
     return (int) INT.get(bytes, at);
   }
 
@@ -24,7 +24,7 @@ final class Bytes {
     return (long) LONG.get(bytes, at);
   }
 
-  static void putInt(byte[] bytes, int at, int value) {
+  public static void putInt(byte[] bytes, int at, int value) {
     INT.set(bytes, at, value);
   }
 
@@ -32,7 +32,7 @@ final class Bytes {
     LONG.set(bytes, at, value);
   }
 
-  static byte[] ofLongs(long... values) {
+  public static byte[] ofLongs(long... values) {
     return prefixed(EMPTY, values);
   }
 
@@ -46,7 +46,7 @@ final class Bytes {
   }
 
   /// Returns `gap` zero bytes followed by `rest`.
-  static byte[] after(int gap, byte[] rest) {
+  public static byte[] after(int gap, byte[] rest) {
     byte[] bytes = new byte[gap + rest.length];
     System.arraycopy(rest, 0, bytes, gap, rest.length);
     return bytes;

@@ -191,9 +191,6 @@ public final class Database {
     if (before.dueAt() != after.dueAt()) {
       reindex(key, before.dueAt(), after.dueAt());
     }
-    if (after.fields().first() != 0) {
-      storage.upgrade();
-    }
     int added = Boolean.compare(after.type() != Type.NONE, before.type() != Type.NONE);
     int addedExpiring = Boolean.compare(after.expiresAt() != 0, before.expiresAt() != 0);
     if (added != 0 || addedExpiring != 0) {
@@ -234,8 +231,7 @@ public final class Database {
   /// weight.
   int removeExpired(int limit) {
     byte[] end = expiryKey(now(), Bytes.EMPTY);
-    boolean mayExpire = expiring > 0 || (size > 0 && storage.isUpgraded());
-    if (!mayExpire || Arrays.compareUnsigned(expiryFloor, end) >= 0) {
+    if (size == 0 || Arrays.compareUnsigned(expiryFloor, end) >= 0) {
       return 0;
     }
     int removed = 0;

@@ -5,7 +5,6 @@ import dev.varve.server.writepath.FrozenView;
 import dev.varve.server.writepath.Scan;
 import dev.varve.server.writepath.View;
 import java.util.Arrays;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -22,6 +21,8 @@ public final class Databases {
   private static final int SNAPSHOT_LIVE_BYTES = 96 << 10;
 
   final Storage storage;
+  final OlderFormats older;
+  final RawData raw = new RawData(this);
   KeyListener listener;
 
   /// Keys that expiry must leave alone for now.
@@ -46,7 +47,8 @@ public final class Databases {
   ///
   /// @param readLimitBytes the most data that one command may hold in memory
   /// @throws dev.varve.kv.UsageException if a newer release wrote the data
-  public Databases(View view, KeyListener listener, long readLimitBytes) {
+  public Databases(View view, OlderFormats older, KeyListener listener, long readLimitBytes) {
+    this.older = older;
     this.view = view;
     this.listener = listener;
     storage = new Storage(view, new Allowance(readLimitBytes));
@@ -60,8 +62,8 @@ public final class Databases {
   /// @param replayMemory receives the heap that replayed change logs take in total, as it changes,
   ///   and may refuse by throwing
   public static Databases ofSnapshot(
-      FrozenView view, long readLimitBytes, LongConsumer replayMemory) {
-    Databases databases = new Databases(view, KeyListener.NONE, readLimitBytes);
+      FrozenView view, OlderFormats older, long readLimitBytes, LongConsumer replayMemory) {
+    Databases databases = new Databases(view, older, KeyListener.NONE, readLimitBytes);
     databases.chargeReplays(replayMemory);
     return databases;
   }
@@ -112,16 +114,6 @@ public final class Databases {
     get(event.key().database()).announce(event.type(), event.name(), event.key().key());
   }
 
-  /// Allows data that earlier releases cannot read only while `condition` holds.
-  public void upgradeOnlyIf(BooleanSupplier condition) {
-    storage.upgradeAllowed = condition;
-  }
-
-  /// Allows data that release 0.2.0 cannot read only while `condition` holds.
-  public void useLatestFormatOnlyIf(BooleanSupplier condition) {
-    storage.latestAllowed = condition;
-  }
-
   /// Lowers the limits on the bytes of one value's change log, and on the heap of all live values.
   public void limitLiveValues(long logBytes, long heapBytes) {
     storage.live.limit(logBytes, heapBytes);
@@ -129,7 +121,7 @@ public final class Databases {
 
   /// Returns the heap that the live forms of hot values take.
   public long liveBytes() {
-    return storage.live.heapBytes();
+    return storage.live.heapBytes() + older.heapBytes();
   }
 
   long now() {
@@ -198,32 +190,13 @@ public final class Databases {
     return storage.clean(step) || left <= 0;
   }
 
-  /// Writes back some pages of an idle value, and returns whether more may remain. Unlike
-  /// [#maintain], this needs disk space.
+  /// Writes back some pages of an idle value and converts some data of an older format. Returns
+  /// whether more may remain. Unlike [#maintain], this needs disk space.
   public boolean writeBack(long nowMillis) {
     begin(nowMillis);
-    return storage.live.maintain(this);
-  }
-
-  /// @deprecated Use [#writeBack].
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public boolean applyJournals(long nowMillis) {
-    return writeBack(nowMillis);
-  }
-
-  /// @deprecated Use [#liveBytes].
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public long journalBytes() {
-    return liveBytes();
-  }
-
-  /// @deprecated Use [#limitLiveValues].
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester")
-  public void limitJournals(long setBytes, long totalBytes) {
-    limitLiveValues(setBytes, totalBytes);
+    boolean more = storage.live.maintain(this);
+    begin(nowMillis);
+    return older.convertSome(raw) || more;
   }
 
   /// Returns the number of expired keys that were removed since startup or [#resetStatistics].

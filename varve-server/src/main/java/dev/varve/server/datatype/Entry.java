@@ -186,13 +186,6 @@ public final class Entry {
     fields = times;
   }
 
-  void checkFieldsMayExpire() {
-    if (!db.storage().mayUpgrade()) {
-      throw CommandException.error(
-          "hash fields cannot expire until every node of the cluster runs Varve 0.2.0 or later");
-    }
-  }
-
   void countExpiredFields(long count) {
     db.owner().expiredFields += count;
   }
@@ -216,6 +209,7 @@ public final class Entry {
     target.present = false; // As in Redis, a replaced target counts as new.
 
     target.save(type, body());
+    owner().older.arrived(owner().raw, target.storedKey, target.record);
   }
 
   /// Returns whether the key exists.
@@ -235,6 +229,10 @@ public final class Entry {
 
   Allowance allowance() {
     return db.allowance();
+  }
+
+  Databases owner() {
+    return db.owner();
   }
 
   Storage storage() {
@@ -293,7 +291,6 @@ public final class Entry {
     }
     parts.flush();
     type = newType;
-    // This also converts a long string that an earlier release stored in its record.
     boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
     byte[] saved = moves ? Blocks.write(this, body, 0) : body;
     Header header =
@@ -332,16 +329,7 @@ public final class Entry {
       db.storage().keys.put(storedKey, replacement);
     }
     Header header = replacement.length == 0 ? Header.ABSENT : Header.of(replacement);
-    if (header.type() == Type.ZSET && replacement[header.length()] == JournaledTree.TAG) {
-      db.storage().upgrade();
-    }
-    if (header.log() != null
-        || header.type() == Type.JSON
-        || (header.type() == Type.STRING
-            && header.id() != 0
-            && Blocks.isBody(replacement.length - header.length()))) {
-      db.storage().upgradeToLatest();
-    }
+    owner().older.arrived(owner().raw, storedKey, replacement);
     db.changed(key, stored, header);
     db.notifyChanged(key);
   }

@@ -60,7 +60,7 @@ public final class Evictor {
 
   /// Continues counting the stored bytes, and returns whether another call is needed.
   public boolean measure() {
-    if (usage.isComplete() || !databases.storage.mayUpgrade()) {
+    if (usage.isComplete()) {
       return false;
     }
     usage.advance();

@@ -68,12 +68,6 @@ public final class JsonValue {
 
   /// Replaces the document, or saves its changed [#root], and keeps its expiry.
   public void set(Node document) {
-    if (!entry.storage().mayUseLatest()) {
-      throw CommandException.error(
-          "JSON keys cannot be created until every node of the cluster is upgraded beyond Varve"
-              + " 0.2.0");
-    }
-    entry.storage().upgradeToLatest();
     root = null;
     if (document.container() instanceof JsonTree changed) {
       entry.save(Type.JSON, changed.encode());

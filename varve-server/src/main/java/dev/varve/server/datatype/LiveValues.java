@@ -31,7 +31,6 @@ final class LiveValues {
     final long id;
     DatabaseKey key;
     @Nullable LiveValue value;
-    JournaledTree.@Nullable Pending journal;
     long heapBytes;
     long rewrites;
     long changedAt;
@@ -69,6 +68,10 @@ final class LiveValues {
     pages.lowerLimit(totalBytes / 3 * 2);
   }
 
+  long heapBytesMax() {
+    return heapBytesMax;
+  }
+
   long heapBytes() {
     return heapBytes + pages.bytes();
   }
@@ -98,10 +101,8 @@ final class LiveValues {
     state.rewrites++;
     if (heapBytes < heapBytesMax / 2
         && view.tuning().exceeds(Threshold.COLD_REWRITES, state.rewrites)
-        && entry.storage().mayUseLatest()
         && view.tuning().allows(Shortcut.CHANGE_LOG)) {
       view.proceed();
-      entry.storage().upgradeToLatest();
       value.startLog();
     }
     update(state, value.hasLog() ? value : null);
@@ -121,17 +122,6 @@ final class LiveValues {
   void moved(Entry entry, long id) {
     State state = state(entry, id);
     state.key = entry.databaseKey();
-    update(state, state.value);
-  }
-
-  /// Returns the result of the last replay of a sorted set's journal.
-  JournaledTree.@Nullable Pending journal(Entry entry) {
-    return state(entry, entry.parts().id()).journal;
-  }
-
-  void keepJournal(Entry entry, JournaledTree.@Nullable Pending journal) {
-    State state = state(entry, entry.parts().id());
-    state.journal = journal;
     update(state, state.value);
   }
 
@@ -155,7 +145,6 @@ final class LiveValues {
     heapBytes -= state.heapBytes;
     state.heapBytes =
         (value == null ? 0 : VALUE_OVERHEAD + value.heapBytes())
-            + (state.journal == null ? 0 : state.journal.heapBytes)
             + STATE_OVERHEAD
             + state.key.key().length;
     heapBytes += state.heapBytes;
@@ -175,14 +164,14 @@ final class LiveValues {
     List<State> due = new ArrayList<>();
     for (State state : states.values()) {
       long idle = Math.abs(databases.now() - state.changedAt);
-      if ((state.journal != null || idle >= view.tuning().get(Threshold.IDLE_VALUE_MILLIS))
+      if (idle >= view.tuning().get(Threshold.IDLE_VALUE_MILLIS)
           && !databases.reserved.test(state.key.key())) {
         due.add(state);
       }
     }
     int written = 0;
     for (State state : due) {
-      if (state.rewrites > 0 && state.value == null && state.journal == null) {
+      if (state.rewrites > 0 && state.value == null) {
         drop(state.id);
       } else if (written++ < STEP_VALUES) {
         databases.begin(databases.now());
@@ -195,10 +184,6 @@ final class LiveValues {
   private void writeBack(State state, Entry entry) {
     if (entry.parts().id() != state.id) {
       drop(state.id);
-    } else if (state.journal != null) {
-      if (entry.type() != Type.ZSET || !new SortedSetValue(entry).applyJournal(STEP_PAGES)) {
-        keepJournal(entry, null);
-      }
     } else if (entry.checkpoint(STEP_PAGES)) {
       update(state, state.value);
     } else {

@@ -91,7 +91,6 @@ public final class Members {
       return;
     }
     if (expiries == null) {
-      entry.checkFieldsMayExpire();
       expiries = new FieldExpiries(entry.parts(), Packed.EMPTY, Packed.EMPTY);
     }
     expiries.set(name, time);
@@ -204,18 +203,17 @@ public final class Members {
   /// Returns all names, all values, or both alternating, charged to the command's allowance.
   public List<byte[]> all(boolean withNames, boolean withValues) {
     List<byte[]> all = new ArrayList<>();
-    visit(
-        (name, value) -> {
-          if (withNames) {
-            entry.allowance().charge(name.length);
-            all.add(name);
-          }
-          if (withValues) {
-            entry.allowance().charge(value.length);
-            all.add(value);
-          }
-          return true;
-        });
+    visit((name, value) -> {
+      if (withNames) {
+        entry.allowance().charge(name.length);
+        all.add(name);
+      }
+      if (withValues) {
+        entry.allowance().charge(value.length);
+        all.add(value);
+      }
+      return true;
+    });
     return all;
   }
 

@@ -4,7 +4,7 @@ import java.util.Arrays;
 
 /// An array of byte strings in its stored form: a tag byte, the count, the end offset of each item,
 /// then the items. It is immutable unless it is a [Page].
-sealed class Packed permits Page {
+public sealed class Packed permits Page {
   private static final int HEADER = 5;
 
   static final Packed EMPTY = new Packed(new byte[HEADER]);
@@ -12,17 +12,17 @@ sealed class Packed permits Page {
   /// A page's array may be longer than its content.
   byte[] bytes;
 
-  Packed(byte[] bytes) {
+  public Packed(byte[] bytes) {
     this(bytes, true);
   }
 
-  Packed(byte[] bytes, boolean checked) {
+  public Packed(byte[] bytes, boolean checked) {
     assert !checked || bytes.length == encodedLength(bytes)
         : "an array of " + encodedLength(bytes) + " bytes has " + bytes.length;
     this.bytes = bytes;
   }
 
-  byte[] bytes() {
+  public byte[] bytes() {
     return bytes;
   }
 
@@ -31,7 +31,7 @@ sealed class Packed permits Page {
     return data == HEADER ? data : data + Bytes.intAt(bytes, data - Integer.BYTES);
   }
 
-  static Packed of(int tag, byte[]... items) {
+  public static Packed of(int tag, byte[]... items) {
     int data = HEADER + Integer.BYTES * items.length;
     int length = data;
     for (byte[] item : items) {
@@ -65,17 +65,17 @@ sealed class Packed permits Page {
     return index == 0 ? 0 : Bytes.intAt(bytes, HEADER + Integer.BYTES * (index - 1));
   }
 
-  byte[] get(int index) {
+  public byte[] get(int index) {
     return Arrays.copyOfRange(bytes, start(index), start(index + 1));
   }
 
-  byte[][] items() {
+  public byte[][] items() {
     byte[][] items = new byte[size()][];
     Arrays.setAll(items, this::get);
     return items;
   }
 
-  long longAt(int index, int offset) {
+  public long longAt(int index, int offset) {
     return Bytes.longAt(bytes, start(index) + offset);
   }
 

@@ -26,7 +26,7 @@ final class Page extends Packed {
 
   /// Returns the stored form, which later changes leave alone.
   @Override
-  byte[] bytes() {
+  public byte[] bytes() {
     if (length < bytes.length) {
       return Arrays.copyOf(bytes, length);
     }

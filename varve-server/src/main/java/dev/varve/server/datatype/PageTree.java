@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// The owner stores the root. A page's tag is its level, 0 for a leaf. An item of an inner page is
 /// a link: the child's number, its count and, in a sorted tree, a lower bound of its items. The
 /// bound of a page's first link is ignored.
-final class PageTree implements SortedItems {
+public final class PageTree implements SortedItems {
   private static final int COUNT_AT = 8;
   private static final int BOUND_AT = 16;
 
@@ -37,14 +37,21 @@ final class PageTree implements SortedItems {
   /// A child of an inner page, and the number of items in the children before it.
   private record Step(int child, long before) {}
 
-  PageTree(Parts parts, Packed root, boolean sorted) {
+  public PageTree(Parts parts, Packed root, boolean sorted) {
     this.parts = parts;
     this.root = new Page(Page.ROOT, root.bytes());
     this.sorted = sorted;
     size = count(root);
   }
 
-  Packed root() {
+  @Override
+  public Packed encodeSet(@Nullable Packed scores) {
+    return scores == null
+        ? Packed.of(0, root().bytes())
+        : Packed.of(0, root().bytes(), scores.bytes());
+  }
+
+  public Packed root() {
     assert size == count(root) : "a tree of " + size + " items counts " + count(root);
     return root;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The entries of one value that do not fit in its key's record. They are stored under the value's
 /// id, so renaming or deleting the key does not touch them.
-final class Parts {
+public final class Parts {
   static final int PREFIX = 2 * Long.BYTES;
 
   private static final int LOADED_MAX = 6;
@@ -43,7 +43,7 @@ final class Parts {
     return storage.tuning;
   }
 
-  long id() {
+  public long id() {
     return id;
   }
 
@@ -59,7 +59,7 @@ final class Parts {
     return ++lastNumber;
   }
 
-  byte @Nullable [] get(long number, byte[] suffix) {
+  public byte @Nullable [] get(long number, byte[] suffix) {
     return storage.parts.get(Bytes.prefixed(suffix, id, number));
   }
 
@@ -71,12 +71,12 @@ final class Parts {
     storage.parts.prefetch(suffixes, count);
   }
 
-  void put(long number, byte[] suffix, byte[] value) {
+  public void put(long number, byte[] suffix, byte[] value) {
     assert id != 0 : "a part is written before its value has an id";
     storage.parts.put(Bytes.prefixed(suffix, id, number), value);
   }
 
-  void delete(long number, byte[] suffix) {
+  public void delete(long number, byte[] suffix) {
     storage.parts.delete(Bytes.prefixed(suffix, id, number));
   }
 
@@ -96,7 +96,7 @@ final class Parts {
     return live;
   }
 
-  Page page(long number) {
+  public Page page(long number) {
     return requireNonNull(findPage(number, false), "missing page");
   }
 
@@ -156,7 +156,7 @@ final class Parts {
     page.overwrite(position, data);
   }
 
-  Page putPage(long number, Packed content) {
+  public Page putPage(long number, Packed content) {
     assert number <= lastNumber : "page " + number + " is not allocated";
     Page page = new Page(number, content.bytes());
     live().put(page);
@@ -170,7 +170,7 @@ final class Parts {
     put(number, Bytes.EMPTY, chunk);
   }
 
-  void deletePage(long number) {
+  public void deletePage(long number) {
     live().forget(number);
     delete(number, Bytes.EMPTY);
   }

@@ -1,9 +1,10 @@
 package dev.varve.server.datatype;
 
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Distinct byte strings in ascending order, with access by index. Ranges exclude their end.
-sealed interface SortedItems permits PageTree, JournaledTree {
+public interface SortedItems {
   long size();
 
   byte[] get(long index);
@@ -22,4 +23,13 @@ sealed interface SortedItems permits PageTree, JournaledTree {
   void remove(byte[] item);
 
   void remove(long from, long to);
+
+  /// Returns the body of a sorted set with these items and, if it has one, this map of scores.
+  Packed encodeSet(@Nullable Packed scores);
+
+  /// Converts up to `count` items of an [older format][OlderFormats], and returns the form that the
+  /// items have now.
+  default SortedItems convertSome(int count) {
+    return this;
+  }
 }

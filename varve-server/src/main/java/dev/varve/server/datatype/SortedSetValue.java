@@ -1,7 +1,5 @@
 package dev.varve.server.datatype;
 
-import static java.util.Objects.requireNonNull;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,8 +19,8 @@ public final class SortedSetValue {
     this.entry = entry;
     Packed body = entry.packed(Type.ZSET);
     tree =
-        body.tag() == JournaledTree.TAG
-            ? new JournaledTree(entry, body)
+        body.tag() != 0
+            ? entry.owner().older.sortedSet(entry.owner().raw, entry.parts(), body)
             : new PageTree(entry.parts(), body.size() == 0 ? body : new Packed(body.get(0)), true);
     scores = body.size() < 2 ? null : new MemberMap(entry.parts(), new Packed(body.get(1)));
   }
@@ -157,7 +155,7 @@ public final class SortedSetValue {
     entry.saveOrDelete(Type.ZSET, size(), encode());
   }
 
-  /// Returns the root of a set without a journal.
+  /// Returns the root of a set that has no map of scores.
   private Packed root() {
     return ((PageTree) tree).root();
   }
@@ -165,22 +163,13 @@ public final class SortedSetValue {
   private Packed encode() {
     assert scores == null ? root().tag() == 0 : scores.size() == size()
         : "the scores do not cover a set of " + size();
-    if (tree instanceof JournaledTree journaled) {
-      return journaled.encode(requireNonNull(scores).encode());
-    }
-    return scores == null
-        ? Packed.of(0, root().bytes())
-        : Packed.of(0, root().bytes(), scores.encode().bytes());
+    return tree.encodeSet(scores == null ? null : scores.encode());
   }
 
-  /// Applies and saves up to `count` changes of a journal, which no client can notice. Returns
-  /// whether the journal remains.
-  boolean applyJournal(int count) {
-    if (tree instanceof JournaledTree journaled) {
-      tree = journaled.applySome(count);
-      entry.saveQuietly(Type.ZSET, encode().bytes());
-    }
-    return tree instanceof JournaledTree;
+  /// Converts and saves up to `count` items of an older format, which no client can notice.
+  public void convertSome(int count) {
+    tree = tree.convertSome(count);
+    entry.saveQuietly(Type.ZSET, encode().bytes());
   }
 
   /// See [Entry#announce].

@@ -14,21 +14,11 @@ import dev.varve.server.writepath.View;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
 
 /// The tables that all databases share, the allocator of value ids, and the queue of deleted data
 /// that awaits cleanup.
 final class Storage {
-  private static final long FIRST_VERSION = 1;
-
-  /// Adds expiring fields, the count of stored bytes and the journals of sorted sets. Data gets it
-  /// with their first use.
-  private static final long SECOND_VERSION = 2;
-
-  /// Adds strings in blocks, change logs and JSON documents. Data gets it with their first use.
-  private static final long LATEST_VERSION = 3;
-
   private static final byte[] HEADER_KEY = {'h'};
   private static final long DELETED_VALUE = 0;
   private static final long FLUSHED_DATABASE = 1;
@@ -42,9 +32,7 @@ final class Storage {
   final LiveValues live;
   final Usage usage = new Usage(this);
 
-  BooleanSupplier upgradeAllowed = () -> true;
-  BooleanSupplier latestAllowed = () -> true;
-  private long version;
+  long version;
   private long lastId;
   private long queueHead;
   private long queueTail;
@@ -62,14 +50,14 @@ final class Storage {
 
   void load() {
     byte[] header =
-        Objects.requireNonNullElse(state.get(HEADER_KEY), Bytes.ofLongs(FIRST_VERSION, 0, 0, 0));
+        Objects.requireNonNullElse(state.get(HEADER_KEY), Bytes.ofLongs(RawData.VERSION, 0, 0, 0));
     version = Bytes.longAt(header, 0);
-    if (version < FIRST_VERSION || version > LATEST_VERSION) {
+    if (version < 1 || version > RawData.VERSION) {
       throw new UsageException(
           "the server's data has format version "
               + version
               + ", but this release reads up to version "
-              + LATEST_VERSION
+              + RawData.VERSION
               + "; upgrade Varve");
     }
     lastId = Bytes.longAt(header, 8);
@@ -81,33 +69,6 @@ final class Storage {
   void saveHeader() {
     assert queueHead <= queueTail : "the cleanup queue starts after its end";
     state.put(HEADER_KEY, Bytes.ofLongs(version, lastId, queueHead, queueTail));
-  }
-
-  boolean isUpgraded() {
-    return version >= SECOND_VERSION;
-  }
-
-  boolean mayUpgrade() {
-    return isUpgraded() || upgradeAllowed.getAsBoolean();
-  }
-
-  /// Makes earlier releases refuse the data, which they would misread.
-  void upgrade() {
-    if (!isUpgraded()) {
-      version = SECOND_VERSION;
-      saveHeader();
-    }
-  }
-
-  boolean mayUseLatest() {
-    return version == LATEST_VERSION || latestAllowed.getAsBoolean();
-  }
-
-  void upgradeToLatest() {
-    if (version != LATEST_VERSION) {
-      version = LATEST_VERSION;
-      saveHeader();
-    }
   }
 
   long newId() {

@@ -70,7 +70,6 @@ final class Usage {
   /// Starts or continues the scan.
   void advance() {
     if (!active) {
-      storage.upgrade();
       resume = new byte[] {0};
       save();
       load();

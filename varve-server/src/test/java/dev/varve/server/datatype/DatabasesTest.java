@@ -11,6 +11,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.command.Flag;
 import dev.varve.server.compat.CommandGenerator;
 import dev.varve.server.compat.ReplyText;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.util.HashSet;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Expiry, cleanup, scans, limits and the store accesses of commands.
 class DatabasesTest {
-  private final MemoryShard shard = new MemoryShard();
+  private MemoryShard shard = new MemoryShard();
 
   private void repeat(int count, String command) {
     for (int i = 1; i <= count; i++) {
@@ -54,16 +55,15 @@ class DatabasesTest {
       shard.call(args);
       shard
           .find(args)
-          .ifPresent(
-              command -> {
-                assertTrue(command.has(Flag.WRITE) || shard.writes == 0, command.name());
-                List<String> writable =
-                    command.keys().find(args).stream()
-                        .filter(use -> use.access().name().contains("WRITE"))
-                        .map(use -> args.text(use.index()))
-                        .toList();
-                assertTrue(writable.containsAll(shard.changedKeys), command.name());
-              });
+          .ifPresent(command -> {
+            assertTrue(command.has(Flag.WRITE) || shard.writes == 0, command.name());
+            List<String> writable =
+                command.keys().find(args).stream()
+                    .filter(use -> use.access().name().contains("WRITE"))
+                    .map(use -> args.text(use.index()))
+                    .toList();
+            assertTrue(writable.containsAll(shard.changedKeys), command.name());
+          });
       if (i % 7 == 0) {
         shard.discardLastCommand();
       } else if (i % 50 == 0) {
@@ -262,27 +262,29 @@ class DatabasesTest {
 
   @Test
   void changed_pages_count_toward_the_memory_limit() {
-    shard.databases().useLatestFormatOnlyIf(() -> false);
+    shard = new MemoryShard(MemoryShard.WITHOUT_LOGS);
     repeat(3000, "rpush k x " + "y".repeat(2000));
     assertTrue(shard.run("lrem k 0 x").startsWith("-OOM"));
     expect("6000", "llen k");
 
     // With a change log, the command holds only its edits.
-    shard.databases().useLatestFormatOnlyIf(() -> true);
+    MemoryShard plain = shard;
+    shard = new MemoryShard();
+    shard.copyFrom(plain);
     expect("3000", "lrem k 0 x");
   }
 
   @Test
   void newer_format_is_rejected() {
-    shard.run("set a b");
-    shard.tables.get("state").get(new byte[] {'h'})[7] = 4;
-    assertThrows(UsageException.class, () -> new Databases(shard, shard, 1));
+    shard.run("set a " + "b".repeat(20_000));
+    shard.tables.get("state").get(new byte[] {'h'})[7] = 5;
+    assertThrows(UsageException.class, () -> new Databases(shard, new DataUpgrade(), shard, 1));
   }
 
   /// A different checksum means that the stored format changed and may need a new version.
   @Test
   void stored_format_is_stable() {
-    shard.databases().useLatestFormatOnlyIf(() -> false);
+    shard = new MemoryShard(MemoryShard.WITHOUT_LOGS);
     for (String command :
         List.of(
             "set s# v ex #",
@@ -296,13 +298,16 @@ class DatabasesTest {
     }
     Stream.of("hset small f v", "xgroup create x g 0", "xreadgroup group g c streams x >", "del s")
         .forEach(command -> repeat(1, command));
+    // Versions 2 to 4 have changed none of these bytes.
+    byte[] header = shard.tables.get("state").get(new byte[] {'h'});
+    assertEquals(4, header[7]);
+    header[7] = 1;
     CRC32C checksum = new CRC32C();
     shard
         .tables
         .values()
-        .forEach(
-            table ->
-                table.forEach((key, value) -> checksum.update(Packed.of(0, key, value).bytes())));
+        .forEach(table ->
+            table.forEach((key, value) -> checksum.update(Packed.of(0, key, value).bytes())));
     assertEquals(1317760700L, checksum.getValue());
   }
 

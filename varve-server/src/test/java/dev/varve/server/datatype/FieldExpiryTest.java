@@ -33,16 +33,11 @@ class FieldExpiryTest {
             .toList();
   }
 
-  private long version() {
-    return Bytes.longAt(shard.tables.get("state").get(new byte[] {'h'}), 0);
-  }
-
   private long storedBytes() {
     return Stream.of("keys", "parts")
-        .flatMap(
-            name ->
-                shard.tables.get(name).entrySet().stream()
-                    .filter(each -> name.equals("keys") || Bytes.longAt(each.getKey(), 0) != 0))
+        .flatMap(name ->
+            shard.tables.get(name).entrySet().stream()
+                .filter(each -> name.equals("keys") || Bytes.longAt(each.getKey(), 0) != 0))
         .mapToLong(each -> each.getKey().length + each.getValue().length)
         .sum();
   }
@@ -151,17 +146,5 @@ class FieldExpiryTest {
     assertEquals(storedBytes(), evictor.storedBytes());
     shard.run("flushall");
     assertEquals(0, evictor.storedBytes());
-  }
-
-  @Test
-  void format_version_rises_only_with_an_expiring_field_and_only_if_allowed() {
-    shard.databases().upgradeOnlyIf(() -> false);
-    shard.run("hsetex h fields 1 f v");
-    assertTrue(shard.run("hexpire h 10 fields 1 f").startsWith("-ERR hash fields cannot expire"));
-    assertFalse(shard.databases().evictor().measure());
-    assertEquals(1, version());
-    shard.databases().upgradeOnlyIf(() -> true);
-    assertEquals("[1]", shard.run("hexpire h 10 fields 1 f"));
-    assertEquals(2, version());
   }
 }

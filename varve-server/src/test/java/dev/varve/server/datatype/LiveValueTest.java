@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
-import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,7 +40,7 @@ class LiveValueTest {
   @Tag("slow")
   void matches_a_list_through_rollbacks_replays_and_idle_periods(String shape) {
     Random random = new Random(shape.hashCode());
-    Databases follower = new Databases(shard, shard, 4 << 20);
+    Databases follower = new Databases(shard, new DataUpgrade(), shard, 4 << 20);
     int logged = 0;
     for (int step = 0; step < 9000; step++) {
       String name = "m" + random.nextInt(3000);
@@ -76,7 +76,7 @@ class LiveValueTest {
         assertMatches(follower, random, 10);
       }
       if (step % 301 == 0) {
-        assertMatches(new Databases(shard, shard, 4 << 20), random, 10_000);
+        assertMatches(new Databases(shard, new DataUpgrade(), shard, 4 << 20), random, 10_000);
       }
       logged += hasLog() ? 1 : 0;
     }
@@ -101,7 +101,7 @@ class LiveValueTest {
     for (int i = 0; i < 1000; i++) {
       put("m" + i, random.nextInt(1000));
     }
-    Databases follower = new Databases(shard, shard, 4 << 20);
+    Databases follower = new Databases(shard, new DataUpgrade(), shard, 4 << 20);
     for (int i = 0; i < 40; i++) {
       shard.run("zadd z 5 lost" + "x".repeat(i % 3));
       follower.begin(shard.now);
@@ -150,23 +150,14 @@ class LiveValueTest {
   }
 
   @Test
-  void log_needs_the_upgraded_format_and_stays_within_its_limit() {
+  void log_stays_within_its_limit() {
     Random random = new Random(4);
-    shard.databases().useLatestFormatOnlyIf(() -> false);
     shard.databases().limitLiveValues(1 << 20, 15_000);
-    for (int i = 0; i < 2000; i++) {
-      put("m" + i, random.nextInt(1000));
-    }
-    assertFalse(hasLog());
-    assertFalse(shard.databases().storage.isUpgraded());
-
-    shard.databases().useLatestFormatOnlyIf(() -> true);
     for (int i = 0; i < 2000; i++) {
       put("m" + i, random.nextInt(1000));
       assertTrue(shard.databases().liveBytes() < 20_000);
     }
     assertTrue(hasLog());
-    assertTrue(shard.databases().storage.isUpgraded());
     assertMatches(shard.databases(), random, 10_000);
   }
 
@@ -196,8 +187,7 @@ class LiveValueTest {
   @Tag("slow")
   void other_types_match_values_without_a_log(
       String grow, String shrink, String change, String read) {
-    MemoryShard plain = new MemoryShard();
-    plain.databases().useLatestFormatOnlyIf(() -> false);
+    MemoryShard plain = new MemoryShard(MemoryShard.WITHOUT_LOGS);
     if (grow.startsWith("xadd")) {
       List.of(shard, plain).forEach(each -> each.run("xgroup create z g 0 mkstream"));
     }
@@ -273,68 +263,35 @@ class LiveValueTest {
     assertTrue(rejected > 0);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("slow")
-  void journal_of_release_0_2_is_read_changed_and_removed(boolean upgraded) {
+  void a_journal_is_read_and_changed_while_the_upgrade_removes_it() {
     Random random = new Random(8);
-    shard.databases().useLatestFormatOnlyIf(() -> false);
     for (int i = 0; i < 1500; i++) {
       put("m" + i, random.nextInt(1000));
     }
-    moveChangesToJournal(random);
-    shard.databases().useLatestFormatOnlyIf(() -> upgraded);
+    shard.now += 10_000;
+    shard.settle();
+    DataUpgradeTest.moveChangesToJournal(shard, "z", 800, random);
     int step = 0;
-    for (;
-        shard.databases().get(0).entry(KEY).packed(Type.ZSET).tag() == JournaledTree.TAG;
-        step++) {
+    for (; DataUpgradeTest.hasJournal(shard, "z"); step++) {
       assertMatches(shard.databases(), random, 20);
       put("m" + random.nextInt(2000), random.nextInt(1000));
       if (step % 10 == 0) {
-        assertMatches(new Databases(shard, shard, 4 << 20), random, 10_000);
+        assertMatches(new Databases(shard, new DataUpgrade(), shard, 4 << 20), random, 10_000);
         shard.run("zremrangebyrank z 700 800");
         shard.discardLastCommand();
         int from = random.nextInt(model.size() - 10);
         removeRange(from, from + 10);
-        assertTrue(shard.databases().writeBack(shard.now));
+        assertTrue(shard.writeBack());
       }
     }
     assertTrue(step > 100, step + " steps");
-    assertEquals(upgraded, hasLog());
+    assertTrue(hasLog());
     assertMatches(shard.databases(), random, 10_000);
     removeRange(1, model.size());
     shard.now += 10_000;
     assertEquals(3, shard.settle());
-  }
-
-  /// Changes the tree, and writes a journal that reverses those changes.
-  private void moveChangesToJournal(Random random) {
-    Entry entry = shard.databases().get(0).entry(KEY);
-    Parts parts = entry.parts();
-    Packed body = entry.packed(Type.ZSET);
-    PageTree tree = new PageTree(parts, new Packed(body.get(0)), true);
-    long journal = parts.newNumber();
-    long chunk = 3;
-    ByteArrayOutputStream tail = new ByteArrayOutputStream();
-    for (int i = 0; i < 800; i++) {
-      byte[] item = tree.get(random.nextLong(tree.size()));
-      boolean added = random.nextBoolean();
-      if (added) {
-        tree.remove(item);
-      } else {
-        item = ByteBuffer.allocate(item.length + 4).put(item).putInt(i).array();
-        tree.add(item);
-      }
-      tail.write(added ? 1 : 0);
-      tail.writeBytes(ByteBuffer.allocate(4 + item.length).putInt(item.length).put(item).array());
-      if (tail.size() >= 512) {
-        parts.put(journal, Bytes.ofLongs(chunk++), tail.toByteArray());
-        tail.reset();
-      }
-    }
-    byte[] root = Bytes.ofLongs(parts.putPage(parts.newNumber(), tree.root()).number, model.size());
-    byte[] position = Bytes.ofLongs(journal, 3, chunk, 77);
-    entry.save(Type.ZSET, Packed.of(1, root, body.get(1), position, tail.toByteArray()).bytes());
   }
 
   private boolean hasLog() {

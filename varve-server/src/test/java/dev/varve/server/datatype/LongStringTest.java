@@ -2,10 +2,15 @@ package dev.varve.server.datatype;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.compat.ReplyText;
+import dev.varve.server.tuning.Threshold;
+import dev.varve.server.tuning.Tuning;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,10 +33,6 @@ class LongStringTest {
 
   private String get(String key) {
     return new String(ReplyText.bytes(shard.call("get " + key)), ISO_8859_1);
-  }
-
-  private long version() {
-    return Bytes.longAt(shard.tables.get("state").get(new byte[] {'h'}), 0);
   }
 
   @ParameterizedTest
@@ -69,18 +70,19 @@ class LongStringTest {
   }
 
   @Test
-  void a_string_of_an_earlier_release_is_read_and_moves_with_its_first_change() {
-    shard.databases().useLatestFormatOnlyIf(() -> false);
-    shard.run("set k " + VALUE);
-    shard.run("set renamed " + VALUE);
-    shard.run("expire k 50");
-    assertEquals(1, version());
-    assertTrue(shard.tables.get("parts").isEmpty());
+  void a_long_string_in_its_record_is_read_and_moves_with_its_first_change() {
+    MemoryShard inline =
+        new MemoryShard(
+            new Tuning(Map.of(Threshold.INLINE_STRING_BYTES, Integer.MAX_VALUE), Set.of()));
+    inline.run("set k " + VALUE);
+    inline.run("set renamed " + VALUE);
+    inline.run("expire k 50");
+    assertTrue(inline.tables.get("parts").isEmpty());
 
-    shard.databases().useLatestFormatOnlyIf(() -> true);
+    shard.copyFrom(inline);
     assertEquals(VALUE, get("k"));
     cost("expire k 100;rename renamed other");
-    assertEquals(3, version());
+    assertFalse(shard.tables.get("parts").isEmpty());
     assertTrue(cost("ttl k;persist k;strlen other") < 1000);
     shard.settle();
     assertEquals(VALUE, get("k"));

@@ -12,8 +12,10 @@ import dev.varve.server.command.Context;
 import dev.varve.server.command.Handler;
 import dev.varve.server.compat.ReplyText;
 import dev.varve.server.redis.data.DataCommands;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.Scan;
 import dev.varve.server.writepath.Table;
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
 
 /// Runs data commands on sorted maps with a manual clock, and counts their accesses.
 public final class MemoryShard implements View, Context, KeyListener {
+  static final Tuning WITHOUT_LOGS = new Tuning(Map.of(), Set.of(Shortcut.CHANGE_LOG));
+
   final Map<String, NavigableMap<byte[], byte[]>> tables = new TreeMap<>();
   final Set<String> changedKeys = new HashSet<>();
   long now = 1_000_000;
@@ -46,7 +50,7 @@ public final class MemoryShard implements View, Context, KeyListener {
       DataCommands.all().stream().collect(Collectors.toMap(Command::name, each -> each));
   private final List<Runnable> undo = new ArrayList<>();
   private final Tuning tuning;
-  private final Databases databases;
+  private Databases databases;
   private long epoch;
 
   public MemoryShard() {
@@ -55,7 +59,7 @@ public final class MemoryShard implements View, Context, KeyListener {
 
   MemoryShard(Tuning tuning) {
     this.tuning = tuning;
-    databases = new Databases(this, this, 4 << 20);
+    databases = new Databases(this, new DataUpgrade(), this, 4 << 20);
   }
 
   @Override
@@ -89,6 +93,23 @@ public final class MemoryShard implements View, Context, KeyListener {
         args.word(0)
             + (commands.containsKey(args.word(0)) || args.size() == 1 ? "" : "|" + args.word(1));
     return Optional.ofNullable(commands.get(name)).filter(command -> command.accepts(args.size()));
+  }
+
+  /// Runs one step of the background work that needs disk space, as a command of its own.
+  boolean writeBack() {
+    undo.clear();
+    return databases.writeBack(now);
+  }
+
+  /// Forgets everything but the tables, as a restart does.
+  void reopen() {
+    databases = new Databases(this, new DataUpgrade(), this, 4 << 20);
+  }
+
+  /// Continues on a copy of another shard's tables.
+  void copyFrom(MemoryShard other) {
+    other.tables.forEach((name, table) -> tables.put(name, new TreeMap<>(table)));
+    reopen();
   }
 
   void discardLastCommand() {

@@ -10,6 +10,7 @@ import dev.varve.server.redis.dump.RdbReader;
 import dev.varve.server.redis.script.Engine;
 import dev.varve.server.redis.script.Functions;
 import dev.varve.server.redis.script.StoredLibraries;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.LocalCommitter;
 import dev.varve.server.writepath.Shard;
@@ -51,7 +52,7 @@ public final class RdbImport implements AutoCloseable {
     elementBytes = defaults.number(Setting.MAX_CLIENT_BUFFER);
     shard =
         new Shard(store, new LocalCommitter(store), CACHE_BYTES, 4 * elementBytes, Tuning.STANDARD);
-    databases = new Databases(shard.view(), KeyListener.NONE, 4 * elementBytes);
+    databases = new Databases(shard.view(), new DataUpgrade(), KeyListener.NONE, 4 * elementBytes);
     bookmarks = new Bookmarks(shard.view());
     StoredLibraries libraries = new StoredLibraries(shard.view());
     if (!bookmarks.isImporting()

@@ -8,6 +8,7 @@ import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.SlotCopy;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.writepath.FrozenView;
 import dev.varve.server.writepath.StoreView;
 import dev.varve.server.writepath.Table;
@@ -38,7 +39,7 @@ public final class Image implements AutoCloseable {
   Image(Store store, int shard, @Nullable Snapshot snapshot) {
     this.snapshot = snapshot;
     View view = snapshot == null ? new StoreView(store) : FrozenView.of(store, snapshot);
-    databases = new Databases(view, KeyListener.NONE, Long.MAX_VALUE);
+    databases = new Databases(view, new DataUpgrade(), KeyListener.NONE, Long.MAX_VALUE);
     ownership = new Ownership(view, shard);
     transactions = Participant.table(view);
     unread = ownership.slots();

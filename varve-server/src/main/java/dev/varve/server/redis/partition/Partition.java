@@ -11,6 +11,7 @@ import dev.varve.server.datatype.EventClass;
 import dev.varve.server.datatype.KeyEvent;
 import dev.varve.server.datatype.KeyListener;
 import dev.varve.server.datatype.Slots;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.writepath.ClientLatency;
@@ -82,7 +83,9 @@ public final class Partition {
     this.host = host;
     latency = requireNonNullElseGet(committer.latency(), ClientLatency::new);
     intentBytesMax = Math.min(24 << 20, store.options().memory().bytes() / 20);
-    databases = new Databases(shard.view(), new Changes(host.listener(shard)), readBytesMax);
+    databases =
+        new Databases(
+            shard.view(), new DataUpgrade(), new Changes(host.listener(shard)), readBytesMax);
     ownership = new Ownership(shard.view(), id);
     TransactionHost surroundings = new TransactionHost(this);
     responses = new Responses(surroundings);
@@ -94,8 +97,6 @@ public final class Partition {
             new Migrations(),
             Transfer.Sizes.of(Math.min(store.options().memory().bytes() / 128, readBytesMax / 8)));
     databases.reserve(key -> !isAvailable(key));
-    databases.upgradeOnlyIf(host.sharding()::isUpgraded);
-    databases.useLatestFormatOnlyIf(() -> host.sharding().version() >= 3);
     // Transactions across shards roll back their trial runs, which makes a log be replayed.
     databases.limitLiveValues(256 << 10, 8 << 20);
   }

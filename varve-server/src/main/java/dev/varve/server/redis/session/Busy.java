@@ -8,6 +8,7 @@ import dev.varve.server.command.Handler;
 import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.EventClass;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.writepath.FrozenView;
@@ -110,7 +111,7 @@ final class Busy {
       service.following.check(call);
       if (before == null) {
         snapshot = snapshot == null ? service.shard.view().freeze() : snapshot;
-        before = Databases.ofSnapshot(snapshot, READ_BYTES_MAX, _ -> {});
+        before = Databases.ofSnapshot(snapshot, new DataUpgrade(), READ_BYTES_MAX, _ -> {});
       }
       before.begin(System.currentTimeMillis());
       service.lookups.observe(before, command, call.session.touches);

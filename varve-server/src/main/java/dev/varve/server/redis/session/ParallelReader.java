@@ -9,6 +9,7 @@ import dev.varve.server.command.Handler;
 import dev.varve.server.command.Keys;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.datatype.EventClass;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.redis.wire.ReplyEncoder;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
@@ -148,7 +149,8 @@ public final class ParallelReader {
     FrozenView view = service.shard.applied();
     try {
       Databases databases =
-          Databases.ofSnapshot(view, READ_BYTES_MAX, ParallelReader::requireShortReplay);
+          Databases.ofSnapshot(
+              view, new DataUpgrade(), READ_BYTES_MAX, ParallelReader::requireShortReplay);
       Snapshot opened = new Snapshot(view, databases, service.shard.whenAppliedIsDurable());
       snapshot = opened;
       return opened;

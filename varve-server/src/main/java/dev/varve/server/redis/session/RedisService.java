@@ -17,6 +17,7 @@ import dev.varve.server.login.Identity;
 import dev.varve.server.login.ListedClient;
 import dev.varve.server.redis.partition.Partition;
 import dev.varve.server.redis.tables.RedisTables;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.service.Service;
 import dev.varve.server.sql.SqlService;
@@ -113,7 +114,9 @@ public final class RedisService implements Clients, AutoCloseable {
       partitions = null;
       routing = null;
       spreading = null;
-      databases = new Databases(shard.view(), new KeyChanges(this, shard), clientBytes / 4 * 3);
+      databases =
+          new Databases(
+              shard.view(), new DataUpgrade(), new KeyChanges(this, shard), clientBytes / 4 * 3);
       capacity = new Capacity(this, shard, databases);
     } else {
       Partitions local = new Partitions(this, cluster, committer, clientBytes);

@@ -7,6 +7,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.datatype.Database;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.flow.Buffers;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.redis.wire.ReplyEncoder;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
@@ -45,7 +46,7 @@ public final class ReplyStream implements AutoCloseable {
     this.now = now;
     this.lister = lister;
     pageBytes = Math.min(view.tuning().get(Threshold.REPLY_PAGE_BYTES), clientBytes / 8);
-    databases = Databases.ofSnapshot(view, clientBytes, this::holdReplay);
+    databases = Databases.ofSnapshot(view, new DataUpgrade(), clientBytes, this::holdReplay);
     databases.begin(now);
   }
 

@@ -6,6 +6,7 @@ import dev.varve.kv.Store;
 import dev.varve.server.command.Args;
 import dev.varve.server.datatype.Databases;
 import dev.varve.server.redis.migration.Bookmarks;
+import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.writepath.FrozenView;
 import dev.varve.sql.function.RedisAccess.Source;
@@ -99,7 +100,8 @@ public final class RedisTables {
             "the Redis data is being loaded from a followed server; try again");
       }
       // The statement's memory bounds what is read.
-      databases = Databases.ofSnapshot(view, Long.MAX_VALUE, statement::chargeScratch);
+      databases =
+          Databases.ofSnapshot(view, new DataUpgrade(), Long.MAX_VALUE, statement::chargeScratch);
       databases.begin(statement.statementStart().toEpochMilli());
       open.put(statement, databases);
       statement.cleanups().add(() -> open.remove(statement));

@@ -1,20 +1,26 @@
-package dev.varve.server.datatype;
+package dev.varve.server.redis.upgrade;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.datatype.Bytes;
+import dev.varve.server.datatype.Packed;
+import dev.varve.server.datatype.PageTree;
+import dev.varve.server.datatype.Parts;
+import dev.varve.server.datatype.SortedItems;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The items of a sorted set that release 0.2.0 left with a journal: a tree and pending changes.
 ///
-/// No change becomes pending any more. From the set's first use, [LiveValues#maintain] applies the
-/// journal in steps, each of which that release can read, and then removes it.
+/// No change becomes pending any more. [DataUpgrade] applies the journal in steps, and then removes
+/// it.
 final class JournaledTree implements SortedItems {
   /// The tag of the set's body.
   static final int TAG = 1;
@@ -65,13 +71,15 @@ final class JournaledTree implements SortedItems {
   private final long rootNumber;
   private final long number;
   private final long firstChunk;
-  private final Pending pending;
+  final Pending pending;
   private long lastChunk;
   private byte[] tail;
   private long size;
 
-  JournaledTree(Entry entry, Packed body) {
-    parts = entry.parts();
+  /// @param known the result of an earlier replay, which serves if the journal is unchanged
+  /// @param memory receives the heap that a new replay takes, and may refuse by throwing
+  JournaledTree(Parts parts, Packed body, @Nullable Pending known, LongConsumer memory) {
+    this.parts = parts;
     rootNumber = body.longAt(0, 0);
     size = body.longAt(0, 8);
     number = body.longAt(2, 0);
@@ -79,17 +87,13 @@ final class JournaledTree implements SortedItems {
     lastChunk = body.longAt(2, 16);
     tail = body.get(3);
     tree = new PageTree(parts, parts.page(rootNumber), true);
-    LiveValues live = entry.storage().live;
-    Pending known = live.journal(entry);
     long stamp = body.longAt(2, 24);
-    pending = known != null && known.stamp == stamp ? known : replay(live, stamp);
-    live.keepJournal(entry, pending);
+    pending = known != null && known.stamp == stamp ? known : replay(memory, stamp);
   }
 
-  private Pending replay(LiveValues live, long stamp) {
+  private Pending replay(LongConsumer memory, long stamp) {
     long heapBytes = HEAP_PER_BYTE * CHUNK_BYTES * (lastChunk - firstChunk + 1);
-    live.view.proceed();
-    live.replayMemory.accept(heapBytes);
+    memory.accept(heapBytes);
     NavigableMap<byte[], Integer> changes = new TreeMap<>(Arrays::compareUnsigned);
     for (long chunk = firstChunk; chunk < lastChunk; chunk++) {
       replay(requireNonNull(parts.get(number, Bytes.ofLongs(chunk)), "missing chunk"), changes);
@@ -112,11 +116,13 @@ final class JournaledTree implements SortedItems {
     }
   }
 
-  /// Stores the root, and returns the set's body.
-  Packed encode(Packed scores) {
+  /// Also stores the root.
+  @Override
+  public Packed encodeSet(@Nullable Packed scores) {
     parts.putPage(rootNumber, tree.root());
     byte[] position = Bytes.ofLongs(number, firstChunk, lastChunk, pending.stamp);
-    return Packed.of(TAG, Bytes.ofLongs(rootNumber, size), scores.bytes(), position, tail);
+    return Packed.of(
+        TAG, Bytes.ofLongs(rootNumber, size), requireNonNull(scores).bytes(), position, tail);
   }
 
   @Override
@@ -234,7 +240,8 @@ final class JournaledTree implements SortedItems {
   }
 
   /// Applies up to `count` changes. Returns this object, or the plain tree once none is left.
-  SortedItems applySome(int count) {
+  @Override
+  public SortedItems convertSome(int count) {
     int next = 0;
     while (next < pending.signs.length && pending.signs[next] == 0) {
       next++;
