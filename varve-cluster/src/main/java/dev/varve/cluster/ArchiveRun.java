@@ -32,8 +32,8 @@ final class ArchiveRun {
   /// The result of an [Append].
   ///
   /// @param gap why the log cannot continue, or empty
-  /// @param quietUntil a time before which no entry changed data; null from an older node
-  record Appended(long bytes, String gap, @Nullable Long quietUntil) {}
+  /// @param quietUntil a time before which no entry changed data
+  record Appended(long bytes, String gap, long quietUntil) {}
 
   private static final Jobs.Kind<Append, Appended> APPEND =
       new Jobs.Kind<>("append-log", Append.class, Appended.class);
@@ -177,7 +177,7 @@ final class ArchiveRun {
       if (!result.gap.isEmpty()) {
         throw new ShardLog.GapException(result.gap);
       }
-      quietUntil.accumulateAndGet(result.quietUntil == null ? 0 : result.quietUntil, Math::min);
+      quietUntil.accumulateAndGet(result.quietUntil, Math::min);
       tail = new Tail(tail.node, new Manifest.Log(tail.log.file(), result.bytes), span.last());
     }
     tails.put(shard, tail);

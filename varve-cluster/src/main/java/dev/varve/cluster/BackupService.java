@@ -88,8 +88,8 @@ final class BackupService implements ShardBackups, AutoCloseable {
     if (forming != null) {
       throw new CommandException(forming);
     }
-    if (!sharding.isUpgraded()) {
-      throw new UsageException("this needs cluster version 2; upgrade all nodes first");
+    if (status.formation().id() == null) {
+      throw new UsageException("the cluster has no id yet; try again when it has a leader");
     }
     try {
       return work.apply(whileLeading());
@@ -150,11 +150,9 @@ final class BackupService implements ShardBackups, AutoCloseable {
     if (closed
         || !status.replicas().first().leads()
         || status.peers().leader(0).isEmpty()
+        || status.formation().id() == null
         || status.formation().refusal() != null) {
       return false;
-    }
-    if (sharding.version() < 3) {
-      throw new UsageException("this needs cluster version 3; upgrade all nodes first");
     }
     try {
       boolean restorable = archives.advance(whileLeading());

@@ -106,7 +106,7 @@ public final class ClusterNode implements AutoCloseable {
             directory, disk, raft, network, tuning, settings.member(nodeId(raft)), Events::new);
     closers.push(replicas::close);
     peers = new Peers(replicas, network);
-    status = new Status(replicas, peers, new Formation(replicas.first(), peers, identity));
+    status = new Status(replicas, peers, new Formation(replicas.first(), identity));
     Membership membership = membership(replicas.first());
     sharding =
         new ShardService(
@@ -274,10 +274,7 @@ public final class ClusterNode implements AutoCloseable {
     sharding.mover.tick();
     ShardStore first = replicas.first().data();
     replicas.forEachOpen(replica -> {
-      membership(replica).tick(first.layout(), first.members(), status.formation().version());
-      if (status.formation().version() > 1) {
-        replica.stopSavingCheckpoints();
-      }
+      membership(replica).tick(first.layout(), first.members());
       replica.tick(
           replica.leads()
               && peers.recent().stream()
@@ -298,7 +295,6 @@ public final class ClusterNode implements AutoCloseable {
               replicas.first().self(),
               peers.followedAddress(),
               replicas.all().stream().map(this::report).toList(),
-              Identity.SUPPORTED,
               replicas.space.isLow(),
               stopping,
               Report.RELEASE,

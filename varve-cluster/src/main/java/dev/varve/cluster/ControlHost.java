@@ -90,11 +90,6 @@ record ControlHost(Status status, Membership membership, ShardService sharding) 
   }
 
   @Override
-  public boolean isUpgraded() {
-    return sharding.isUpgraded();
-  }
-
-  @Override
   public boolean mayHoldRows(int shard) {
     return sharding.tables().map(tables -> tables.uses(shard)).orElse(true);
   }

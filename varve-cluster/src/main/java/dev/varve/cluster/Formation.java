@@ -7,12 +7,12 @@ import dev.varve.cluster.storage.Charter;
 import dev.varve.cluster.storage.Member;
 import dev.varve.cluster.storage.Restoration;
 import dev.varve.cluster.storage.ShardStore;
+import dev.varve.cluster.upgrade.CharterUpgrade;
 import dev.varve.kv.Change;
 import dev.varve.server.reply.CommandException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Maintains the cluster's [Charter], and keeps clients out of a new cluster until it has formed.
@@ -25,13 +25,11 @@ final class Formation implements Gate {
   volatile String obstacle = "";
 
   private final Replica first;
-  private final Peers peers;
   private final Identity identity;
   private CompletableFuture<?> update = CompletableFuture.completedFuture(true);
 
-  Formation(Replica first, Peers peers, Identity identity) {
+  Formation(Replica first, Identity identity) {
     this.first = first;
-    this.peers = peers;
     this.identity = identity;
     publish();
   }
@@ -39,10 +37,6 @@ final class Formation implements Gate {
   /// Returns the cluster's id, or null if it is unknown or not assigned yet.
   @Nullable UUID id() {
     return identity.cluster();
-  }
-
-  int version() {
-    return identity.version();
   }
 
   /// Does the periodic work. `voters` is the size of shard 0's configuration.
@@ -54,12 +48,12 @@ final class Formation implements Gate {
       return;
     }
     Charter charter = first.data().charter();
-    Charter raised = raise(charter, this::allSupport);
+    Charter raised = CharterUpgrade.of(charter);
     if (raised != null) {
       save(
           term,
           raised,
-          "Every node supports cluster version %s. The cluster's id is %s"
+          "The cluster has been upgraded to version %s. Its id is %s"
               .formatted(raised.version(), raised.id()));
     } else if (charter != null
         && charter.awaitedVoters() > 0
@@ -67,23 +61,6 @@ final class Formation implements Gate {
         && !isRestoring()) {
       save(term, new Charter(charter.version(), charter.id(), 0), "The cluster has formed");
     }
-  }
-
-  private boolean allSupport(int version) {
-    return peers.members().stream().allMatch(node -> peers.supports(node, version));
-  }
-
-  /// Returns the charter with the highest version that all nodes support, or null if it has that.
-  static @Nullable Charter raise(@Nullable Charter charter, IntPredicate allSupport) {
-    int current = charter == null ? 1 : charter.version();
-    for (int version = Identity.SUPPORTED; version > current; version--) {
-      if (allSupport.test(version)) {
-        return charter == null
-            ? new Charter(version, UUID.randomUUID(), 0)
-            : new Charter(version, charter.id(), charter.awaitedVoters());
-      }
-    }
-    return null;
   }
 
   private void save(long term, Charter charter, String event) {
@@ -97,9 +74,7 @@ final class Formation implements Gate {
     ShardStore data = first.data();
     Charter charter = data.charter();
     identity.update(
-        charter == null ? null : charter.id(),
-        charter == null ? 1 : charter.version(),
-        data.members().stream().map(Member::id).toList());
+        charter == null ? null : charter.id(), data.members().stream().map(Member::id).toList());
   }
 
   private boolean isRestoring() {

@@ -75,9 +75,6 @@ final class KeyRotation {
 
   /// Carries out a rotation, and returns the new key's id. Blocks.
   String rotate() {
-    if (status.formation().version() < 2) {
-      throw new UsageException("the key cannot change until every node is upgraded");
-    }
     if (!status.replicas().first().isFresh()) {
       throw new UsageException("this node is not current, and may not know all members");
     }
@@ -126,7 +123,7 @@ final class KeyRotation {
                   .join());
     } catch (CompletionException e) {
       throw new UsageException(
-          "%s: every node must be upgraded and online, and %s%s failed (%s)"
+          "%s: every node must be online, and %s%s failed (%s)"
               .formatted(
                   step == Step.PROBE
                       ? "the key is unchanged"

@@ -37,23 +37,17 @@ final class Membership {
   private CompletableFuture<?> promotion = step;
   private long nextHandOver = System.nanoTime();
   private int lastSuccessor;
-  private long ledTerm = -1;
-  private long ledSince;
 
   Membership(Replica replica, Peers peers) {
     this.replica = replica;
     this.peers = peers;
   }
 
-  /// Does the periodic work. `version` is the cluster version.
-  synchronized void tick(Layout layout, List<Member> nodes, int version) {
+  /// Does the periodic work.
+  synchronized void tick(Layout layout, List<Member> nodes) {
     long term = replica.committer().term();
     if (!replica.leads(term)) {
       return;
-    }
-    if (term != ledTerm) {
-      ledTerm = term;
-      ledSince = System.nanoTime();
     }
     if (!promotion.isDone()) {
       // JRaft checks whether a new voter has caught up only on its response to an append, and can
@@ -68,7 +62,7 @@ final class Membership {
     }
     List<Member> members = replica.data().members();
     if (update.isDone() && replica.shard() == 0) {
-      register(term, version);
+      register(term);
     } else if (update.isDone()) {
       layout
           .shard(replica.shard())
@@ -85,10 +79,10 @@ final class Membership {
   }
 
   /// Records the nodes that have moved, or else admits a new one.
-  private void register(long term, int version) {
+  private void register(long term) {
     List<Member> reporting =
         Stream.concat(Stream.of(replica.self()), peers.recent().stream().map(Report::member))
-            .filter(node -> peers.isReachable(node) && node.requiredVersion() <= version)
+            .filter(peers::isReachable)
             .toList();
     List<Member> moved =
         reporting.stream()
@@ -152,15 +146,9 @@ final class Membership {
         .sorted(Comparator.comparing(seat -> seat.node() != shard.leader()))
         .flatMap(seat -> find(seat.id()).stream())
         .filter(member -> !member.isRemoved() && peers.isOnline(shard.id(), member))
-        .filter(member -> anyone || (!peers.isDiskLow(member) && !mayBeStopping(member)))
+        .filter(member -> anyone || !peers.isDiskLow(member))
         .findFirst()
         .ifPresent(this::handOver);
-  }
-
-  /// A node of cluster version 1 hands over its shards without saying that it is about to stop.
-  private boolean mayBeStopping(Member member) {
-    return !peers.announcesStops(member)
-        && System.nanoTime() - ledSince < HANDOVER_INTERVAL.toNanos();
   }
 
   private void save(long term, Member member) {

@@ -107,7 +107,7 @@ public final class NodeDirectory {
     return root;
   }
 
-  /// Takes the permissions of other users from a directory that an earlier release created.
+  /// Takes the permissions of other users from the directory.
   void makePrivate() {
     Disk.access(root, () -> OsFileSystem.INSTANCE.makePrivate(root));
   }
@@ -228,7 +228,7 @@ public final class NodeDirectory {
     }
     if (clusterId() == null && !isBlank()) {
       throw new UsageException(
-          "this node has the address %s and the peer port %s, which cannot change until every node is upgraded"
+          "this node has the address %s and the peer port %s, which cannot change until its cluster has started once with this release"
               .formatted(old.address(), old.peerPort()));
     }
     requireStopped();

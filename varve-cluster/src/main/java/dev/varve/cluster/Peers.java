@@ -7,7 +7,6 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import dev.varve.cluster.group.FreeSpace;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Address;
-import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
 import dev.varve.cluster.storage.Member;
@@ -78,16 +77,7 @@ final class Peers {
     this.network = network;
     note(
         new Report(
-            self,
-            "",
-            List.of(),
-            Identity.SUPPORTED,
-            false,
-            false,
-            Report.RELEASE,
-            List.of(),
-            Quota.NONE,
-            List.of()));
+            self, "", List.of(), false, false, Report.RELEASE, List.of(), Quota.NONE, List.of()));
   }
 
   /// Reports to `known` and to every node heard of, which leads a joining node to the leader. The
@@ -115,16 +105,14 @@ final class Peers {
     long askedAt = System.nanoTime();
     return CompletableFuture.allOf(
         targets.stream()
-            .map(
-                target ->
-                    network
-                        .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
-                        .thenAccept(answer -> answered(target, answer, askedAt))
-                        .exceptionally(
-                            error -> {
-                              failed(target, error);
-                              return null;
-                            }))
+            .map(target ->
+                network
+                    .call(target, Lane.CONTROL, REPORT, request, TIMEOUT)
+                    .thenAccept(answer -> answered(target, answer, askedAt))
+                    .exceptionally(error -> {
+                      failed(target, error);
+                      return null;
+                    }))
             .toArray(CompletableFuture<?>[]::new));
   }
 
@@ -223,9 +211,8 @@ final class Peers {
 
   private List<Report.LogEnd> logEnds() {
     return replicas.all().stream()
-        .map(
-            each ->
-                new Report.LogEnd(each.shard(), each.self().id(), each.logEnd(), each.quietTerm()))
+        .map(each ->
+            new Report.LogEnd(each.shard(), each.self().id(), each.logEnd(), each.quietTerm()))
         .toList();
   }
 
@@ -272,11 +259,6 @@ final class Peers {
         || (last != null && last.isRecent() && network.reaches(last.report.member().peerAddress()));
   }
 
-  /// Returns whether a node is reachable, and its software supports a cluster version.
-  boolean supports(Member node, int version) {
-    return current(node).filter(report -> report.supported() >= version).isPresent();
-  }
-
   /// Returns a node's latest report, if it is reachable.
   Optional<Report> current(Member node) {
     return lastHeard(node).filter(_ -> isReachable(node)).map(Heard::report);
@@ -293,19 +275,13 @@ final class Peers {
     return reportsOf(member).anyMatch(report -> !report.stopping());
   }
 
-  /// Returns whether the software of a member's node reports that it is stopping.
-  boolean announcesStops(Member member) {
-    return reportsOf(member).anyMatch(report -> report.supported() > 1);
-  }
-
   private Stream<Report> reportsOf(Member member) {
     return heard.values().stream()
         .map(Heard::report)
-        .filter(
-            report ->
-                report.member().origin().equals(member.origin())
-                    && report.groups().stream().anyMatch(group -> group.id() == member.id())
-                    && isReachable(report.member()));
+        .filter(report ->
+            report.member().origin().equals(member.origin())
+                && report.groups().stream().anyMatch(group -> group.id() == member.id())
+                && isReachable(report.member()));
   }
 
   /// Returns what an operator should know about a node, or empty text.

@@ -6,7 +6,6 @@ import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.control.Controller;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
-import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.storage.Charter;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.Layout;
@@ -129,7 +128,7 @@ public final class Refounding {
     if (nodes < 1) {
       throw new UsageException("a cluster needs at least 1 node");
     }
-    return new Charter(Identity.SUPPORTED, id, nodes);
+    return new Charter(Charter.VERSION, id, nodes);
   }
 
   private static Layout layoutIn(Disk disk, Path shard) {
@@ -162,7 +161,7 @@ public final class Refounding {
     NodeFile settings = directory.settings().withPeers(List.of(), false);
     UUID id = directory.clusterId();
     if (id == null) {
-      throw new UsageException("this needs cluster version 2; recover without --shard");
+      throw new UsageException("this node does not know its cluster's id; recover without --shard");
     }
     Charter charter = awaiting(id, nodes);
     Disk disk = Disk.of(OsFileSystem.INSTANCE, StoreOptions.defaults(), directory.keys());

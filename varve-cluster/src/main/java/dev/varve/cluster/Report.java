@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 /// What a node tells its peers.
 ///
 /// @param leader the peer address of the node that it follows in shard 0, or empty
-/// @param supported the highest cluster version that it supports
 /// @param stopping whether it is handing over its shards in order to stop
 /// @param release the version of its software
 /// @param keys the ids of the cluster keys that it trusts, beginning with the one that it uses
@@ -22,7 +21,6 @@ record Report(
     Member member,
     String leader,
     List<Group> groups,
-    int supported,
     boolean diskLow,
     boolean stopping,
     String release,
@@ -61,9 +59,7 @@ record Report(
   /// @param quietTerm the term in which the replica needs no heartbeats, or 0
   record LogEnd(int shard, int id, long index, long quietTerm) {
     static List<LogEnd> parse(Packet.Reader in) {
-      return in.hasMore()
-          ? in.list(() -> new LogEnd(in.integer(), in.integer(), in.number(), in.number()))
-          : List.of();
+      return in.list(() -> new LogEnd(in.integer(), in.integer(), in.number(), in.number()));
     }
   }
 
@@ -90,21 +86,16 @@ record Report(
                 in.number(),
                 in.number(),
                 in.flag() ? readLead(in) : null));
-    // A node of cluster version 1 neither writes nor reads the rest.
-    return in.hasMore()
-        ? new Report(
-            member,
-            leader,
-            groups,
-            in.integer(),
-            in.flag(),
-            in.flag(),
-            in.text(),
-            in.list(in::text),
-            in.hasMore() ? new Quota(in.number(), in.number()) : Quota.NONE,
-            in.hasMore() ? in.list(() -> new LayoutStatus.Wait(in.text(), in.text())) : List.of())
-        : new Report(
-            member, leader, groups, 1, false, false, "0.1", List.of(), Quota.NONE, List.of());
+    return new Report(
+        member,
+        leader,
+        groups,
+        in.flag(),
+        in.flag(),
+        in.text(),
+        in.list(in::text),
+        new Quota(in.number(), in.number()),
+        in.list(() -> new LayoutStatus.Wait(in.text(), in.text())));
   }
 
   private static Lead readLead(Packet.Reader in) {
@@ -124,7 +115,6 @@ record Report(
   byte[] toBytes(List<LogEnd> ends) {
     Packet out = new Packet().text(member.toText()).text(leader);
     return out.list(groups, group -> write(out, group))
-        .integer(supported)
         .flag(diskLow)
         .flag(stopping)
         .text(release)

@@ -153,18 +153,16 @@ final class Restorer {
         controller.layout().shard(shard).stream()
             .flatMap(each -> each.seats().stream())
             .flatMap(seat -> node(seat).stream())
-            .map(
-                node ->
-                    new Survivor(node, jobs.call(node, ShardBuilder.LOG_END, shard, cancellation)))
+            .map(node ->
+                new Survivor(node, jobs.call(node, ShardBuilder.LOG_END, shard, cancellation)))
             .filter(each -> each.end.index() > 0)
             .max(
                 Comparator.<Survivor>comparingLong(each -> each.end.term())
                     .thenComparingLong(each -> each.end.index()))
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "no reachable node has a replica of shard %s; restore it with --from NAME"
-                            .formatted(shard)));
+            .orElseThrow(() ->
+                new UsageException(
+                    "no reachable node has a replica of shard %s; restore it with --from NAME"
+                        .formatted(shard)));
     List<String> losses = replace(order(shard, null, null, true), List.of(best.node), cancellation);
     lines.add(
         "recovered shard %s from %s, whose log ends at index %s; later writes are lost"
@@ -179,12 +177,10 @@ final class Restorer {
         .min(
             Comparator.<Member, Boolean>comparing(node -> layout.leaving().contains(node.id()))
                 .thenComparing(status.peers()::isDiskLow)
-                .thenComparingLong(
-                    node ->
-                        layout.shards().stream()
-                            .filter(
-                                shard -> shard.id() != lost && shard.nodes().contains(node.id()))
-                            .count()))
+                .thenComparingLong(node ->
+                    layout.shards().stream()
+                        .filter(shard -> shard.id() != lost && shard.nodes().contains(node.id()))
+                        .count()))
         .orElseThrow();
   }
 
@@ -195,7 +191,7 @@ final class Restorer {
         shard,
         series,
         backup == null ? 0 : backup.number(),
-        backup == null ? null : backup.made(),
+        backup == null ? 0 : backup.made(),
         layout.slots(),
         layout.migrations().stream()
             .filter(move -> move.stage() == Layout.Stage.SWITCHING)
@@ -211,15 +207,14 @@ final class Restorer {
     int shard = order.shard();
     String[] losses = jobs.call(nodes.getFirst(), ShardBuilder.BUILD, order, cancellation);
     sharding.reached("shard-built");
-    controller.edit(
-        draft -> {
-          requireLost(shard);
-          if (!draft.shards.containsKey(shard)
-              || !Layout.slotsOf(draft.slots, shard).equals(Layout.slotsOf(order.slots(), shard))) {
-            throw new UsageException("the slots of shard " + shard + " have changed; try again");
-          }
-          draft.restoreShard(shard, nodes.stream().map(Member::id).toList());
-        });
+    controller.edit(draft -> {
+      requireLost(shard);
+      if (!draft.shards.containsKey(shard)
+          || !Layout.slotsOf(draft.slots, shard).equals(Layout.slotsOf(order.slots(), shard))) {
+        throw new UsageException("the slots of shard " + shard + " have changed; try again");
+      }
+      draft.restoreShard(shard, nodes.stream().map(Member::id).toList());
+    });
     return List.of(losses);
   }
 
@@ -285,11 +280,10 @@ final class Restorer {
                     id -> -manifest.part(id).map(Manifest.Part::bytes).orElse(0L)))
             .toList();
     Layout planned =
-        layout.edit(
-            draft -> {
-              absent.forEach(draft.shards::remove);
-              largestFirst.forEach(id -> controller.addShard(draft, id));
-            });
+        layout.edit(draft -> {
+          absent.forEach(draft.shards::remove);
+          largestFirst.forEach(id -> controller.addShard(draft, id));
+        });
     var _ =
         jobs.forAll(
             absent,

@@ -35,7 +35,7 @@ final class ShardBuilder {
   /// The shard to build.
   ///
   /// @param series the backups to read, or null to copy this node's replica
-  /// @param made the time of the backup, or of a point in its archive; null from an earlier release
+  /// @param made the time of the backup, or of a point in its archive; 0 without one
   /// @param slots the present slot map, which the shard must match
   /// @param switching the migration whose slots have just changed owner, if the shard is part of it
   /// @param metadata the log index of shard 0 that the shard's tables must fit; 0 if shard 0 comes
@@ -44,7 +44,7 @@ final class ShardBuilder {
       int shard,
       @Nullable String series,
       long number,
-      @Nullable Long made,
+      long made,
       List<LayoutStatus.Range> slots,
       Layout.@Nullable Migration switching,
       long metadata) {}
@@ -130,9 +130,7 @@ final class ShardBuilder {
         origin =
             new TableRecovery.Origin(
                 new Loader(backups::open, disk.keys(), cancellation),
-                order.made == null
-                    ? backups.find(order.number)
-                    : backups.findAgain(order.number, order.made));
+                backups.findAgain(order.number, order.made));
         load(disk, origin.loader(), origin.manifest(), order, work);
       }
       if (order.metadata > 0) {

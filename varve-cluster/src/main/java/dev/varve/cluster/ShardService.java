@@ -110,20 +110,10 @@ final class ShardService implements Sharding {
   }
 
   @Override
-  public boolean isUpgraded() {
-    return version() >= 2;
-  }
-
-  @Override
   public long history() {
     return status.replicas().first().data().restoration() == null
         ? 0
         : requireNonNull(status.formation().id()).getMostSignificantBits();
-  }
-
-  @Override
-  public int version() {
-    return status.formation().version();
   }
 
   @Override

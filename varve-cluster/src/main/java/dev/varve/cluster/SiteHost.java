@@ -55,11 +55,6 @@ record SiteHost(Status status, ShardService sharding, Network network, Tasks tas
   }
 
   @Override
-  public boolean adoptsRuns() {
-    return sharding.version() >= 3;
-  }
-
-  @Override
   public Set<Integer> shards() {
     return ids(sharding.controller.layout());
   }

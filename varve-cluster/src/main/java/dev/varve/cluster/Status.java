@@ -2,6 +2,7 @@ package dev.varve.cluster;
 
 import dev.varve.cluster.control.Strays;
 import dev.varve.cluster.group.Replica;
+import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.storage.Layout;
 import dev.varve.cluster.storage.Member;
 import dev.varve.server.cluster.LayoutStatus;
@@ -191,7 +192,7 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
         peers.members().stream().map(this::describe).toList(),
         moves,
         moving || !layout.leaving().isEmpty() || !waits.isEmpty(),
-        new LayoutStatus.Identity(Objects.toString(formation.id(), ""), formation.version()),
+        new LayoutStatus.Identity(Objects.toString(formation.id(), ""), Identity.PROTOCOL),
         waits);
   }
 
@@ -205,7 +206,6 @@ record Status(Replicas replicas, Peers peers, Formation formation) {
             ? "leaving"
             : peers.isReachable(node) ? "online" : "unreachable",
         report.map(Report::release).orElse(""),
-        report.map(Report::supported).orElse(null),
         report.map(Report::keys).orElse(List.of()));
   }
 

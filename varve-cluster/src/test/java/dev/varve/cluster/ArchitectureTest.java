@@ -28,6 +28,7 @@ final class ArchitectureTest {
           ROOT + ".balance",
           ROOT + ".net",
           ROOT + ".storage",
+          ROOT + ".upgrade",
           ROOT + ".backup",
           ROOT + ".control",
           ROOT + ".group",

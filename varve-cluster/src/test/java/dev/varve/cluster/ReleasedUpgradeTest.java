@@ -6,6 +6,7 @@ import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.redis.client.RemoteCluster;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,8 +18,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Upgrades nodes of release 0.3.0 one at a time, while clients transfer money and rows move. The
-/// release is built from the repository's history.
+/// Upgrades the nodes of release 0.3.0 while clients transfer money and rows move. The release is
+/// built from the repository's history.
 @Tag("soak")
 final class ReleasedUpgradeTest {
   private static final String COMMIT = "6ca5deff";
@@ -43,6 +44,14 @@ final class ReleasedUpgradeTest {
     return release.resolve("varve-cli/target/lib/*")
         + File.pathSeparator
         + Path.of("target", "test-classes").toAbsolutePath();
+  }
+
+  private static String read(Path log) {
+    try {
+      return Files.readString(log);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static void call(ProcessCluster cluster, String command) {
@@ -81,12 +90,20 @@ final class ReleasedUpgradeTest {
         call(cluster, "CLUSTER MIGRATIONRATE 65536");
         call(cluster, "CLUSTER MIGRATE 0 16383 2");
         cluster.classPath = ProcessCluster.OWN_CLASSES;
-        for (int node : cluster.members) {
-          Nodes.await(() -> "no rows are moving", () -> movesRows(cluster));
-          bank.awaitProgress();
-          cluster.terminate(node);
-          cluster.start(node);
-        }
+        Nodes.await(() -> "no rows are moving", () -> movesRows(cluster));
+        bank.awaitProgress();
+        // A node that starts too early waits for the others, which go on without it.
+        int early = cluster.members.getFirst();
+        cluster.terminate(early);
+        cluster.start(early);
+        Nodes.await(
+            () -> "the new node does not name the remedy",
+            () -> read(cluster.log(early)).contains("runs an older release of Varve"));
+        bank.awaitProgress();
+        List<Integer> others = cluster.members.subList(1, cluster.members.size());
+        cluster.kill(others);
+        others.forEach(cluster::start);
+        bank.awaitProgress();
         Nodes.await(() -> "the move ended before the upgrade", () -> movesRows(cluster));
         call(cluster, "CLUSTER MIGRATIONRATE 100000000");
         var _ = cluster.awaitBalanced();

@@ -4,7 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.varve.kv.Advice;
 import dev.varve.kv.AdviceSource;
 import dev.varve.kv.Store;
-import dev.varve.sql.storage.SqlStore;
+import dev.varve.sql.session.Database;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -16,11 +16,10 @@ public final class SimdAdvice implements AdviceSource {
 
   /// Called by the service loader.
   public SimdAdvice() {
-    this(
-        name ->
-            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                .getVMOption(name)
-                .getValue());
+    this(name ->
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption(name)
+            .getValue());
   }
 
   SimdAdvice(UnaryOperator<String> jvmOptions) {
@@ -30,7 +29,7 @@ public final class SimdAdvice implements AdviceSource {
   @Override
   public List<Advice> advise(Store store) {
     String option = obstacle();
-    long indexes = option == null ? 0 : SqlStore.countIndexes(store, VectorKind.NAME);
+    long indexes = option == null ? 0 : Database.countIndexes(store, VectorKind.NAME);
     return indexes == 0
         ? List.of()
         : List.of(

@@ -1,10 +1,13 @@
 package dev.varve.compatibility;
 
+import dev.varve.fs.CrashImage;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.fs.StoreFile;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +60,19 @@ record Release(Path directory) {
       Files.createDirectories(target.getParent());
       Files.write(target, files.bytes(source));
     }
+  }
+
+  /// Returns a simulated disk that has a durable copy of a directory at `target`.
+  static MemoryFileSystem load(Path source, Path target) throws IOException {
+    MemoryFileSystem files = new MemoryFileSystem();
+    for (Path file : filesBelow(source)) {
+      Path copy = target.resolve(source.relativize(file));
+      files.createDirectories(copy.getParent());
+      try (StoreFile out = files.create(copy)) {
+        out.write(0, MemorySegment.ofArray(Files.readAllBytes(file)));
+      }
+    }
+    return files.crash(new CrashImage(0, CrashImage.Mode.ALL));
   }
 
   Path file(String name) {

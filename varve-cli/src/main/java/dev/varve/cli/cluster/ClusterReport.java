@@ -90,9 +90,7 @@ record ClusterReport(Console console) {
     console.line("");
     console.line(
         cluster.id().isEmpty()
-            ? "cluster version "
-                + cluster.version()
-                + "; no id until every node is upgraded and online"
+            ? "cluster version " + cluster.version() + "; this node has not learned its id yet"
             : "cluster "
                 + cluster.id()
                 + ", version "
@@ -107,9 +105,8 @@ record ClusterReport(Console console) {
     for (LayoutStatus.ShardLoad shard : layout.shards()) {
       List<String> hot =
           shard.hotKeys().stream()
-              .map(
-                  key ->
-                      key.key().replaceAll("\\p{C}", "?") + " (" + key.commandsPerSecond() + "/s)")
+              .map(key ->
+                  key.key().replaceAll("\\p{C}", "?") + " (" + key.commandsPerSecond() + "/s)")
               .toList();
       table.row(
           "" + shard.shard(),
@@ -140,10 +137,8 @@ record ClusterReport(Console console) {
     if (console.isJson()) {
       layout
           .waits()
-          .forEach(
-              wait ->
-                  console.json(
-                      new JsonLine().put("waiting", wait.subject()).put("for", wait.cause())));
+          .forEach(wait ->
+              console.json(new JsonLine().put("waiting", wait.subject()).put("for", wait.cause())));
     }
   }
 

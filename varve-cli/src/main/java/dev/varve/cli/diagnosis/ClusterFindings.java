@@ -24,23 +24,11 @@ public final class ClusterFindings {
         .forEach(lines::add);
     replicas.stream()
         .filter(each -> each.shard() == 0 && !each.isReachable() && each.problem().isEmpty())
-        .forEach(
-            each ->
-                lines.add(
-                    "%s is unreachable; start it, or run 'varve cluster remove %s' if it will not return"
-                        .formatted(each.address(), each.id())));
+        .forEach(each ->
+            lines.add(
+                "%s is unreachable; start it, or run 'varve cluster remove %s' if it will not return"
+                    .formatted(each.address(), each.id())));
     layout.waits().forEach(wait -> lines.add(wait.toString().replaceAll("\\p{C}", "?")));
-    int newest = layout.nodes().stream().mapToInt(ClusterFindings::supported).max().orElse(0);
-    List<String> old =
-        layout.nodes().stream()
-            .filter(node -> supported(node) != 0 && supported(node) < newest)
-            .map(LayoutStatus.Node::address)
-            .sorted()
-            .toList();
-    if (!old.isEmpty()) {
-      lines.add(
-          "cluster version " + newest + " waits for the upgrade of " + String.join(", ", old));
-    }
     if (keys(layout).size() > 1) {
       lines.add(
           "the nodes trust the keys "
@@ -69,9 +57,5 @@ public final class ClusterFindings {
       lines.add("the nodes run different releases; see 'varve cluster status'");
     }
     return lines;
-  }
-
-  private static int supported(LayoutStatus.Node node) {
-    return node.supported() == null ? 0 : node.supported();
   }
 }

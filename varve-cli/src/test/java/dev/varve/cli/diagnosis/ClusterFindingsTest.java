@@ -7,8 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ClusterFindingsTest {
-  private static LayoutStatus.Node node(String address, Integer supported, String... keys) {
-    return new LayoutStatus.Node("0", address, "", "online", "", supported, List.of(keys));
+  private static LayoutStatus.Node node(String address, String... keys) {
+    return new LayoutStatus.Node("0", address, "", "online", "", List.of(keys));
   }
 
   private static List<String> findings(LayoutStatus.Node... nodes) {
@@ -17,19 +17,12 @@ final class ClusterFindingsTest {
   }
 
   @Test
-  void the_nodes_that_hold_back_the_cluster_version_are_named() {
-    assertEquals(List.of(), findings(node("a:1", 2, "k"), node("b:1", 2, "k"), node("c:1", null)));
-    assertEquals(
-        List.of("cluster version 2 waits for the upgrade of b:1, c:1"),
-        findings(node("a:1", 2, "k"), node("c:1", 1), node("b:1", 1)));
-  }
-
-  @Test
   void an_unfinished_rotation_is_reported() {
     assertEquals(
         List.of(
             "the nodes trust the keys k, l; unless a rotation is running, repeat 'varve cluster"
                 + " rotate-key'"),
-        findings(node("a:1", 2, "k", "l"), node("b:1", 2, "k")));
+        findings(node("a:1", "k", "l"), node("b:1", "k")));
+    assertEquals(List.of(), findings(node("a:1", "k"), node("b:1", "k"), node("c:1")));
   }
 }

@@ -57,9 +57,6 @@ public interface Host {
   /// Returns whether the cluster accepts writes, which a standby site does not.
   boolean isWritable();
 
-  /// See [dev.varve.server.cluster.Sharding#isUpgraded].
-  boolean isUpgraded();
-
   /// Returns whether a data shard may still be needed for SQL rows.
   boolean mayHoldRows(int shard);
 

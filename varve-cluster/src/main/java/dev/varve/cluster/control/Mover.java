@@ -7,7 +7,6 @@ import dev.varve.server.cluster.Request;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Packet;
 import dev.varve.server.sql.RowSteps;
-import dev.varve.server.writepath.ClientLatency;
 import dev.varve.server.writepath.NotCommittedException;
 import java.util.BitSet;
 import java.util.Optional;
@@ -381,9 +380,9 @@ final class Mover {
     }
   }
 
-  /// Reads the end of a result, which a node of an earlier release omits.
+  /// Reads the end of a result.
   private void noteLatency(int shard, Packet.Reader in) {
-    pace.report(shard, in.hasMore() ? in.integer() : ClientLatency.PENDING, tasks.nanoTime());
+    pace.report(shard, in.integer(), tasks.nanoTime());
   }
 
   private boolean isCurrent(Layout.Migration move) {

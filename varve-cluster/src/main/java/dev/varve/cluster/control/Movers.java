@@ -76,16 +76,15 @@ public final class Movers implements AutoCloseable {
           .map(shard -> "shard " + shard + " to have a leader and a majority of its replicas")
           .findFirst()
           .or(() -> Optional.ofNullable(obstacles.get(move.id())))
-          .ifPresent(
-              cause ->
-                  waits.add(
-                      LayoutStatus.Wait.ofMove(
-                          move.id() == 0 ? "rows" : "keys",
-                          move.next(),
-                          move.last(),
-                          move.from(),
-                          move.to(),
-                          cause)));
+          .ifPresent(cause ->
+              waits.add(
+                  LayoutStatus.Wait.ofMove(
+                      move.id() == 0 ? "rows" : "keys",
+                      move.next(),
+                      move.last(),
+                      move.from(),
+                      move.to(),
+                      cause)));
     }
     return waits;
   }
@@ -152,13 +151,12 @@ public final class Movers implements AutoCloseable {
     Layout layout = host.layout();
     List<Layout.Migration> queue = new ArrayList<>(layout.migrations());
     host.rows()
-        .ifPresent(
-            rows -> {
-              Strays.of(layout, rows).stream()
-                  .filter(stray -> !Strays.isPaused(layout, stray))
-                  .forEach(queue::add);
-              queue.addAll(Strays.dismissals(layout, rows));
-            });
+        .ifPresent(rows -> {
+          Strays.of(layout, rows).stream()
+              .filter(stray -> !Strays.isPaused(layout, stray))
+              .forEach(queue::add);
+          queue.addAll(Strays.dismissals(layout, rows));
+        });
     return queue;
   }
 
@@ -169,12 +167,7 @@ public final class Movers implements AutoCloseable {
   }
 
   private List<Layout.Migration> startable() {
-    // A leader of an earlier release knows only one migration at a time, the first.
-    List<Layout.Migration> queue = queue();
-    return choose(
-        host.isUpgraded() ? queue : queue.stream().limit(1).toList(),
-        running.stream().map(Mover::migration).toList(),
-        this::isReady);
+    return choose(queue(), running.stream().map(Mover::migration).toList(), this::isReady);
   }
 
   /// Returns the migrations to start. One whose chunk has begun keeps its shards, even without a
@@ -212,15 +205,13 @@ public final class Movers implements AutoCloseable {
   /// Slots move only between shards that have a leader and a majority of their planned voters.
   private boolean isReady(int shard) {
     return host.group(shard)
-        .filter(
-            lead ->
-                controller
-                    .layout()
-                    .shard(shard)
-                    .filter(
-                        each ->
-                            each.founder() != 0 || 2 * lead.voters().size() <= each.nodes().size())
-                    .isEmpty())
+        .filter(lead ->
+            controller
+                .layout()
+                .shard(shard)
+                .filter(
+                    each -> each.founder() != 0 || 2 * lead.voters().size() <= each.nodes().size())
+                .isEmpty())
         .isPresent();
   }
 

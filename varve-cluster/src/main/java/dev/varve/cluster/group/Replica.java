@@ -241,11 +241,6 @@ public final class Replica implements AutoCloseable {
     return CompletableFuture.runAsync(data()::compact, machine.workers);
   }
 
-  /// Lets snapshots go without a checkpoint, once no earlier release can join or open them.
-  public void stopSavingCheckpoints() {
-    machine.savesCheckpoints = false;
-  }
-
   /// Keeps the entries after an index for an archive, as far as the limits of the log allow.
   public void keepLogAfter(long index) {
     archivedThrough = index;
@@ -261,14 +256,12 @@ public final class Replica implements AutoCloseable {
 
   private boolean isSnapshotDue(boolean peerIsCatchingUp) {
     long logged = machine.bytesSinceSnapshot.get();
-    long limit =
-        Math.max(
-            Math.min(tuning.snapshotAfter().bytes(), space.logBytesMax()), machine.snapshotCost);
+    long limit = Math.min(tuning.snapshotAfter().bytes(), space.logBytesMax());
     if (peerIsCatchingUp) {
       return logged / CATCH_UP_FACTOR > limit && logged > machine.snapshotBytes;
     }
-    // A snapshot without a checkpoint also releases the files of the previous one.
-    return logged + (machine.savesCheckpoints ? 0 : machine.checkpointBytes) > limit;
+    // A snapshot also releases the files of the previous one.
+    return logged + machine.checkpointBytes > limit;
   }
 
   /// A full store reclaims space only when it is written to, which no client can then do. A

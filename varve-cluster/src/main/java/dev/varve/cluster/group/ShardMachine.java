@@ -17,7 +17,6 @@ import dev.varve.cluster.storage.ReplicatedRuns;
 import dev.varve.cluster.storage.ShardStore;
 import dev.varve.cluster.storage.Snapshots;
 import dev.varve.kv.Change;
-import dev.varve.kv.CheckpointReport;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.LimitException;
 import java.nio.ByteBuffer;
@@ -69,14 +68,8 @@ final class ShardMachine extends StateMachineAdapter {
 
   volatile BiConsumer<List<Change>, Runnable> applier = (_, write) -> write.run();
 
-  /// The bytes of the last snapshot that could not be linked.
-  volatile long snapshotCost;
-
   /// The size of the current snapshot, if it was loaded rather than saved.
   volatile long checkpointBytes;
-
-  /// Whether snapshots need a checkpoint, because an earlier release may open them.
-  volatile boolean savesCheckpoints = true;
 
   /// Begins every log message.
   private final String name;
@@ -188,27 +181,14 @@ final class ShardMachine extends StateMachineAdapter {
     checkpointBytes = 0;
     var _ =
         CompletableFuture.runAsync(this::recordIndex, Runnable::run)
-            .thenApplyAsync(_ -> save(writer), workers)
-            .whenComplete((cost, error) -> {
-              if (error == null) {
-                snapshotCost = cost;
-              } else {
+            .thenRunAsync(() -> Snapshots.saveInPlace(data), workers)
+            .whenComplete((_, error) -> {
+              if (error != null) {
                 LOG.log(
                     System.Logger.Level.WARNING, "Cannot save a snapshot: " + error.getMessage());
               }
               done.run(error == null ? Status.OK() : new Status(RaftError.ECANCELED, "not saved"));
             });
-  }
-
-  /// Returns the bytes that it had to copy.
-  private long save(SnapshotWriter writer) {
-    if (!savesCheckpoints) {
-      Snapshots.saveInPlace(data);
-      return 0;
-    }
-    CheckpointReport report = snapshots.save(data, writer);
-    snapshotBytes = report.bytes();
-    return report.bytes() - report.linkedBytes();
   }
 
   /// Accounts for configuration entries, which JRaft does not pass to [#onApply].

@@ -33,7 +33,7 @@ final class Caller {
   private final Channel channel;
   private final Connection connection;
   private final AtomicInteger openCalls = new AtomicInteger();
-  private Hello peer = Hello.UNNAMED;
+  private Hello peer = Hello.MISSING;
 
   Caller(Host host, Channel channel) {
     this.host = host;
@@ -52,7 +52,8 @@ final class Caller {
       return;
     }
     Identity.Refusal refusal = host.identity.check(peer, true);
-    if (refusal != null && !host.requests.isOpenToOthers(request)) {
+    if (refusal != null
+        && (peer.protocol() != Identity.PROTOCOL || !host.requests.isOpenToOthers(request))) {
       report(refusal);
       respond(frame.id(), Requests.refuse(request, "the caller " + refusal.reason()));
       return;
@@ -71,9 +72,9 @@ final class Caller {
   private void greet(int id, Packet.Reader in) {
     boolean fromOtherSite = in.flag();
     peer = Hello.parse(in);
-    connection.useParts();
-    Identity.Refusal refusal = host.identity.check(peer, true);
-    if (refusal != null && !fromOtherSite) {
+    Identity.Refusal refusal =
+        fromOtherSite ? Identity.checkProtocol(peer) : host.identity.check(peer, true);
+    if (refusal != null) {
       report(refusal);
     }
     respond(id, Requests.wrap("", host.identity.own().write(new Packet()).toBytes()));

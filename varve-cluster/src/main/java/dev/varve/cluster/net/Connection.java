@@ -34,7 +34,6 @@ final class Connection {
   private final Consumer<Frame> receiver;
   private final Deque<ByteBuffer> queue = new ArrayDeque<>();
   private @Nullable ByteBuffer assembly;
-  private boolean usesParts;
   private boolean flushing;
   private long queuedBytes;
   private long partBytesEver;
@@ -102,11 +101,6 @@ final class Connection {
             });
   }
 
-  /// Allows parts and signals, which a peer of cluster version 1 does not know.
-  void useParts() {
-    usesParts = true;
-  }
-
   /// Queues an encoded frame. It has arrived, or is about to, once [#delivered] reaches the result.
   long send(byte[] frame) {
     if (queue.isEmpty() && window.inFlight() == 0) {
@@ -119,8 +113,8 @@ final class Connection {
     return partBytesEver;
   }
 
-  private boolean isSplit(int frameBytes) {
-    return usesParts && frameBytes > Window.PART_BYTES_MAX;
+  private static boolean isSplit(int frameBytes) {
+    return frameBytes > Window.PART_BYTES_MAX;
   }
 
   private void write() {
@@ -151,11 +145,10 @@ final class Connection {
       flushing = true;
       channel
           .eventLoop()
-          .execute(
-              () -> {
-                flushing = false;
-                channel.flush();
-              });
+          .execute(() -> {
+            flushing = false;
+            channel.flush();
+          });
     }
   }
 
@@ -226,9 +219,7 @@ final class Connection {
 
   /// Restarts the time limits of the peer's requests.
   void askToWait() {
-    if (usesParts) {
-      signal(WAIT, 0);
-    }
+    signal(WAIT, 0);
   }
 
   /// Returns the bytes of parts that the peer has acknowledged.

@@ -121,13 +121,12 @@ final class Link {
             .pipeline()
             .get(SslHandler.class)
             .handshakeFuture()
-            .addListener(
-                handshake -> {
-                  if (handshake.cause() instanceof SSLException cause
-                      && !(cause instanceof SslHandshakeTimeoutException)) {
-                    fail(cause);
-                  }
-                });
+            .addListener(handshake -> {
+              if (handshake.cause() instanceof SSLException cause
+                  && !(cause instanceof SslHandshakeTimeoutException)) {
+                fail(cause);
+              }
+            });
     var _ = result.channel().closeFuture().addListener(_ -> close());
     greet();
   }
@@ -141,26 +140,23 @@ final class Link {
     }
   }
 
-  /// A node of cluster version 1 answers that it does not know the service.
   private void greeted(Message answer) {
     Hello hello =
         answer instanceof Any known
             ? Hello.parse(new Packet.Reader(known.getValue().toByteArray()))
-            : Hello.UNNAMED;
+            : Hello.MISSING;
     if (lane != Lane.SITE) {
       identity.learnFrom(hello);
     }
     greeting = false;
     peer = hello;
-    if (connection != null && hello.supported() > 1) {
-      connection.useParts();
-    }
     var _ = check(hello);
     List.copyOf(pending.keySet()).forEach(this::transmit);
   }
 
   private Identity.@Nullable Refusal check(Hello hello) {
-    Identity.Refusal found = lane == Lane.SITE ? null : identity.check(hello, false);
+    Identity.Refusal found =
+        lane == Lane.SITE ? Identity.checkProtocol(hello) : identity.check(hello, false);
     refusal = found;
     return found;
   }
@@ -245,14 +241,13 @@ final class Link {
   /// Restarts the limit of each request that has come closer to its answer: its bytes or those
   /// ahead of it were delivered, an earlier request was answered, or an answer is on its way.
   private void extend(long now, boolean answerIsComing, long delivered) {
-    pending.forEach(
-        (id, request) -> {
-          if (answerIsComing
-              || (delivered > deliveredAtSweep && request.end > deliveredAtSweep)
-              || (answered != null && id - answered > 0)) {
-            request.since = now;
-          }
-        });
+    pending.forEach((id, request) -> {
+      if (answerIsComing
+          || (delivered > deliveredAtSweep && request.end > deliveredAtSweep)
+          || (answered != null && id - answered > 0)) {
+        request.since = now;
+      }
+    });
     deliveredAtSweep = delivered;
     answered = null;
   }

@@ -58,7 +58,7 @@ final class Requests {
             || !services.containsKey(call.getTypeUrl()));
   }
 
-  /// Returns the response that makes a request fail, in every cluster version.
+  /// Returns the response that makes a request fail.
   static Message refuse(Message request, String reason) {
     return switch (request) {
       case Any _ -> StringValue.of(reason);
@@ -80,10 +80,9 @@ final class Requests {
       var _ =
           CompletableFuture.completedFuture(call.getValue().toByteArray())
               .thenCompose(bytes -> requireNonNull(service, "unknown service").answer(bytes))
-              .whenComplete(
-                  (result, error) ->
-                      respond.accept(
-                          error == null ? wrap("", result) : StringValue.of(error.toString())));
+              .whenComplete((result, error) ->
+                  respond.accept(
+                      error == null ? wrap("", result) : StringValue.of(error.toString())));
     } else {
       workers.execute(() -> handleBlocking(request, responder));
     }

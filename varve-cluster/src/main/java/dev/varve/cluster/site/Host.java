@@ -27,11 +27,6 @@ public interface Host {
 
   List<Member> members();
 
-  /// Returns whether every node of this site can apply an entry that adopts sorted runs.
-  default boolean adoptsRuns() {
-    return false;
-  }
-
   Tasks tasks();
 
   /// Calls a node of this site or of the other. The request arrives at most once.

@@ -65,25 +65,22 @@ final class Mirror {
 
   /// Commits the entry that `decide` derives from the current marker, and returns its index.
   private long write(Shard replica, long token, Function<Marker, Step> decide) {
-    return lock.holding(
-        () -> {
-          long term = replica.term();
-          Marker current = marker(replica);
-          if (!replica.leads(term) || token < current.token()) {
-            throw new IllegalStateException("a leader changed");
-          }
-          Step step = decide.apply(current);
-          assert step.next.token() >= current.token() : "accepted an earlier turn";
-          assert step.next.head() <= step.next.tail() && step.next.tail() >= current.tail()
-              : "a chunk of the inbox could be numbered twice";
-          List<Change> changes = new ArrayList<>(step.changes);
-          changes.add(marker.save(step.next));
-          return Calls.await(
-              tasks,
-              step.foreign
-                  ? replica.proposeForeign(term, changes)
-                  : replica.propose(term, changes));
-        });
+    return lock.holding(() -> {
+      long term = replica.term();
+      Marker current = marker(replica);
+      if (!replica.leads(term) || token < current.token()) {
+        throw new IllegalStateException("a leader changed");
+      }
+      Step step = decide.apply(current);
+      assert step.next.token() >= current.token() : "accepted an earlier turn";
+      assert step.next.head() <= step.next.tail() && step.next.tail() >= current.tail()
+          : "a chunk of the inbox could be numbered twice";
+      List<Change> changes = new ArrayList<>(step.changes);
+      changes.add(marker.save(step.next));
+      return Calls.await(
+          tasks,
+          step.foreign ? replica.proposeForeign(term, changes) : replica.propose(term, changes));
+    });
   }
 
   /// Stops this site's writes, and returns a log index after the last of them.
@@ -114,7 +111,7 @@ final class Mirror {
   }
 
   /// Stages chunks for a limited time. It holds no lock while it waits for the primary.
-  Marker fetch(Shard replica, Fetch fetch, Calls calls, boolean adoptsRuns) {
+  Marker fetch(Shard replica, Fetch fetch, Calls calls) {
     long began = tasks.nanoTime();
     long source = fetch.primary.id();
     int bytesMax = (int) Math.min(CHUNK_BYTES_MAX, replica.data().memoryBytes() / 64);
@@ -129,7 +126,7 @@ final class Mirror {
             || current.at().copying()
             || current.at().index() < fetch.upTo)) {
       replica.requireDiskSpace();
-      Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax, adoptsRuns);
+      Source.Read read = new Source.Read(source, current.at(), fetch.upTo, bytesMax);
       stage(replica, fetch, current, calls.remote(fetch.primary, Source.READ, replica.id(), read));
       current = marker(replica);
     }

@@ -50,9 +50,7 @@ public final class Site implements Sites, Gate, AutoCloseable {
     contact = new Contact(host, ledger, calls, driver);
     Transitions transitions = new Transitions(host, ledger, calls, driver, contact);
     calls.serve(Source.READ, Source::read);
-    calls.serve(
-        Mirror.FETCH,
-        (replica, fetch) -> mirror(replica).fetch(replica, fetch, calls, host.adoptsRuns()));
+    calls.serve(Mirror.FETCH, (replica, fetch) -> mirror(replica).fetch(replica, fetch, calls));
     calls.serve(Mirror.APPLY, (replica, apply) -> mirror(replica).apply(replica, apply));
     calls.serve(Mirror.SEAL, (replica, apply) -> mirror(replica).seal(replica, apply));
     calls.serve(Mirror.FREEZE, (replica, token) -> mirror(replica).freeze(replica, token));
@@ -99,14 +97,13 @@ public final class Site implements Sites, Gate, AutoCloseable {
 
   /// Runs `step` until the node stops, pausing whenever it returns false or fails.
   private void repeat(Duration pause, BooleanSupplier step) {
-    tasks.execute(
-        () -> {
-          while (!tasks.isClosed()) {
-            if (!attempt(step)) {
-              tasks.sleep(pause);
-            }
-          }
-        });
+    tasks.execute(() -> {
+      while (!tasks.isClosed()) {
+        if (!attempt(step)) {
+          tasks.sleep(pause);
+        }
+      }
+    });
   }
 
   private static boolean attempt(BooleanSupplier step) {

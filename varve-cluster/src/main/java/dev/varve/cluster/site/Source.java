@@ -32,10 +32,7 @@ final class Source {
   private static final int DIGEST_BYTES = 16 << 10;
 
   /// Asks for the changes after `from`, with log entries up to `upTo`.
-  ///
-  /// @param adoptsRuns whether the reader applies entries with sorted runs; null from an earlier
-  ///   release
-  record Read(long source, Position from, long upTo, int bytesMax, @Nullable Boolean adoptsRuns) {}
+  record Read(long source, Position from, long upTo, int bytesMax) {}
 
   /// Compressed changes.
   ///
@@ -137,15 +134,11 @@ final class Source {
     add(new Change.Put(Keyspaces.own(Stored.KEYSPACE), Keyspaces.LAYOUT, layout));
   }
 
-  /// Adds whole entries. Returns null if the log no longer has the first of them, or the reader
-  /// cannot apply it.
+  /// Adds whole entries. Returns null if the log no longer has the first of them.
   private @Nullable Position addEntries(Position from) {
     long index = from.index();
     while (index < read.upTo && !isFull()) {
       List<Change> entry = replica.entry(index + 1);
-      if (entry != null && adopts(entry) && !Boolean.TRUE.equals(read.adoptsRuns)) {
-        entry = null;
-      }
       if (entry == null && index == from.index()) {
         return null;
       }

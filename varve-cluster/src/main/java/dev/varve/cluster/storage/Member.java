@@ -54,11 +54,6 @@ public record Member(
     return origin.equals(peerAddress) && address.host().equals(peerAddress.host());
   }
 
-  /// Returns the lowest cluster version whose nodes understand this member.
-  public int requiredVersion() {
-    return hasOneHost() && !address.isIpv6() ? 1 : 2;
-  }
-
   /// Returns the id as users see it.
   public String name() {
     return HexFormat.of().toHexDigits(id);

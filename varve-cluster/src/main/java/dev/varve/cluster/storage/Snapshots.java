@@ -114,7 +114,7 @@ public final class Snapshots {
   }
 
   /// Writes a snapshot while entries are being applied. This also syncs the data.
-  public CheckpointReport save(ShardStore data, SnapshotWriter writer) {
+  private CheckpointReport save(ShardStore data, SnapshotWriter writer) {
     Path target = Path.of(writer.getPath());
     data.store().flush(); // Flushed files are linked, whereas the store's log would be copied.
     CheckpointReport report = data.store().checkpoint(target);

@@ -167,11 +167,6 @@ final class SimulatedHost implements Host {
   }
 
   @Override
-  public boolean isUpgraded() {
-    return true;
-  }
-
-  @Override
   public boolean mayHoldRows(int shard) {
     return rowTargets.contains(shard) || first.on(node).rows.shards().contains(shard);
   }

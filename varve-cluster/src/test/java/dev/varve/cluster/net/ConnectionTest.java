@@ -50,7 +50,6 @@ final class ConnectionTest {
   void frames_of_any_size_arrive_whole_and_in_order() throws IOException {
     Random random = new Random(1);
     Connection receiver = receiver();
-    sender.useParts();
     List<Frame> sent = new ArrayList<>();
     for (int id = 0; id < 100; id++) {
       int size = id < 40 ? 15_970 + id : random.nextInt(random.nextBoolean() ? 100 : 100_000);
@@ -134,7 +133,9 @@ final class ConnectionTest {
   void the_format_page_shows_a_real_hello() throws IOException {
     Hello hello =
         new Hello(
-            2, 2, UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"), List.of(0x1234abcd));
+            Identity.PROTOCOL,
+            UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"),
+            List.of(0x1234abcd));
     byte[] call = hello.write(new Packet().flag(false)).toBytes();
     byte[] frame = new Frame(0, Requests.wrap(Hello.SERVICE, call)).encode();
     assertEquals(HexFormat.of().formatHex(frame), FormatPage.example("cluster.md", "A hello"));

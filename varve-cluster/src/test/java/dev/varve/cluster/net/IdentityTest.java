@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.server.reply.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -18,7 +19,7 @@ final class IdentityTest {
 
   private static Identity node(UUID cluster, Integer... members) {
     Identity node = new Identity(cluster, _ -> {});
-    node.update(cluster, cluster == null ? 1 : 2, List.of(members));
+    node.update(cluster, List.of(members));
     return node;
   }
 
@@ -46,28 +47,37 @@ final class IdentityTest {
   }
 
   @Test
-  void a_node_must_support_the_cluster_version() {
-    assertNull(node(null, 1).check(Hello.UNNAMED, true));
-    assertRefused(node(EAST, 1), Hello.UNNAMED, "too old for cluster version 2");
-    assertNull(node(EAST, 1).check(new Hello(4, 2, EAST, List.of(1)), true));
-    assertRefused(
-        node(EAST, 1),
-        new Hello(Identity.SUPPORTED + 1, Identity.SUPPORTED + 1, EAST, List.of(1)),
-        "upgrade this node");
+  void a_node_of_another_protocol_is_rejected_with_the_remedy_and_teaches_nothing() {
+    for (Identity node : List.of(node(EAST, 1), node(null, 1), new Identity(null, saved::add))) {
+      assertRefused(node, Hello.MISSING, "older release of Varve; stop it");
+      for (int protocol = 1; protocol <= Identity.PROTOCOL + 1; protocol++) {
+        if (protocol != Identity.PROTOCOL) {
+          Hello sent = new Hello(protocol, EAST, List.of(1));
+          Hello peer = Hello.parse(new Packet.Reader(sent.write(new Packet()).toBytes()));
+          node.learnFrom(sent);
+          assertRefused(
+              node,
+              peer,
+              protocol < Identity.PROTOCOL
+                  ? "older release"
+                  : "newer release of Varve; stop this node");
+        }
+      }
+    }
+    assertEquals(List.of(), saved);
   }
 
   @Test
   void a_joining_node_learns_its_cluster_once_and_not_from_a_caller() {
     Identity joining = new Identity(null, saved::add);
     assertFalse(joining.check(node(WEST, 7).own(), true).lasting());
-    assertFalse(joining.check(Hello.UNNAMED, true).lasting());
     assertFalse(node(WEST, 7).check(joining.own(), false).lasting());
     assertNull(node(EAST, 1).check(joining.own(), true));
 
     joining.learnFrom(node(null).own());
     joining.learnFrom(node(EAST, 1).own());
     joining.learnFrom(node(WEST, 7).own());
-    joining.update(null, 1, List.of());
+    joining.update(null, List.of());
 
     assertEquals(List.of(EAST), saved);
     assertNull(joining.check(node(EAST, 1).own(), true));
@@ -77,8 +87,6 @@ final class IdentityTest {
   @Test
   void a_node_can_join_a_cluster_without_an_id() {
     Identity joining = new Identity(null, saved::add);
-    joining.learnFrom(Hello.UNNAMED);
-    assertNull(joining.check(Hello.UNNAMED, true));
     joining.learnFrom(node(null, 1).own());
     assertNull(joining.check(node(null, 1, 2).own(), true));
     assertRefused(joining, node(WEST, 7).own(), "another cluster");

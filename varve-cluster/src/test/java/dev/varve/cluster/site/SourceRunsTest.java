@@ -2,6 +2,7 @@ package dev.varve.cluster.site;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cluster.site.Marker.Position;
 import dev.varve.cluster.storage.LoadingLeader;
@@ -16,30 +17,27 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies a shard to a second site while it loads sorted runs.
 @Tag("slow")
 final class SourceRunsTest {
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void a_copy_is_exact_whenever_it_begins(boolean adoptsRuns) {
+  @Test
+  void a_copy_is_exact_whenever_it_begins() {
     try (LoadingLeader leader = new LoadingLeader("btree")) {
       leader.load();
       int adopted = 0;
       for (int start = 1; start <= leader.log.size(); start++) {
         for (int pace : new int[] {1, 2, 8}) {
-          adopted += copy(leader, start, pace, adoptsRuns);
+          adopted += copy(leader, start, pace);
         }
       }
-      assertEquals(adoptsRuns, adopted > 0);
+      assertTrue(adopted > 0);
     }
   }
 
   /// Begins after `start` entries, and reads `pace` times for each further one. Returns the number
   /// of runs that arrived.
-  private static int copy(LoadingLeader leader, int start, int pace, boolean adoptsRuns) {
+  private static int copy(LoadingLeader leader, int start, int pace) {
     try (ShardStore primary = LoadingLeader.open(new MemoryFileSystem());
         ShardStore standby = LoadingLeader.open(new MemoryFileSystem())) {
       Shard shard = shard(primary, leader.log::get);
@@ -51,14 +49,12 @@ final class SourceRunsTest {
             .limit((long) start + step / pace)
             .skip(cut)
             .forEach(entry -> LoadingLeader.follow(primary, entry));
-        Source.Chunk chunk =
-            Source.read(shard, new Source.Read(7, at, cut, 3000, adoptsRuns ? true : null));
+        Source.Chunk chunk = Source.read(shard, new Source.Read(7, at, cut, 3000));
         if (chunk.reset()) {
           standby
               .backedUp()
-              .forEach(
-                  each ->
-                      standby.store().write(new WriteBatch().deleteRange(each, KeyRange.all())));
+              .forEach(each ->
+                  standby.store().write(new WriteBatch().deleteRange(each, KeyRange.all())));
         }
         List<Change> changes = Wire.expand(chunk.changes());
         runs += (int) changes.stream().filter(Change.Load.class::isInstance).count();
@@ -79,10 +75,9 @@ final class SourceRunsTest {
     try (ShardStore primary = LoadingLeader.open(new MemoryFileSystem())) {
       primary.apply(9, List.of());
       Position at =
-          Source.read(writing(primary, 1), new Source.Read(7, Position.of(7, 1), 5, 3000, true))
-              .next();
+          Source.read(writing(primary, 1), new Source.Read(7, Position.of(7, 1), 5, 3000)).next();
       Source.Read rest =
-          Wire.decode(Wire.encode(new Source.Read(7, at, 9, 3000, true)), Source.Read.class);
+          Wire.decode(Wire.encode(new Source.Read(7, at, 9, 3000)), Source.Read.class);
       assertEquals(9, Source.read(writing(primary, 1), rest).next().index());
       assertThrows(UsageException.class, () -> Source.read(writing(primary, 2), rest));
     }

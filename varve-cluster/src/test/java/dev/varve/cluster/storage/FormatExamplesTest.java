@@ -31,9 +31,10 @@ final class FormatExamplesTest {
   @Test
   void the_charter_on_the_page_is_written_and_read() throws IOException {
     String shown = FormatPage.example("cluster.md", "A charter");
-    Charter charter = new Charter(2, UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"), 3);
+    Charter charter =
+        new Charter(Charter.VERSION, UUID.fromString("00112233-4455-6677-8899-aabbccddeeff"), 3);
     assertEquals(shown, HEX.formatHex(charter.toBytes()));
     assertEquals(charter, Charter.parse(HEX.parseHex(shown)));
-    assertThrows(UsageException.class, () -> Charter.parse(HEX.parseHex("00000005")));
+    assertThrows(UsageException.class, () -> Charter.parse(HEX.parseHex("00000006")));
   }
 }

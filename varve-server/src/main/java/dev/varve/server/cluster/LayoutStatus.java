@@ -1,8 +1,6 @@
 package dev.varve.server.cluster;
 
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 
 /// Where a cluster's slots and load are, and what is moving.
 ///
@@ -16,10 +14,6 @@ public record LayoutStatus(
     boolean balancing,
     Identity cluster,
     List<Wait> waits) {
-  public LayoutStatus {
-    cluster = Objects.requireNonNullElse(cluster, Identity.NONE); // Older servers send neither.
-    waits = Objects.requireNonNullElse(waits, List.of());
-  }
 
   /// Creates the status of a cluster in which nothing waits.
   public LayoutStatus(
@@ -47,15 +41,14 @@ public record LayoutStatus(
     return new LayoutStatus(
         slots,
         shards.stream()
-            .map(
-                each ->
-                    new ShardLoad(
-                        each.shard,
-                        each.slots,
-                        each.keys,
-                        each.bytes,
-                        each.commandsPerSecond,
-                        List.of()))
+            .map(each ->
+                new ShardLoad(
+                    each.shard,
+                    each.slots,
+                    each.keys,
+                    each.bytes,
+                    each.commandsPerSecond,
+                    List.of()))
             .toList(),
         nodes,
         migrations,
@@ -81,10 +74,10 @@ public record LayoutStatus(
 
   /// Names a cluster.
   ///
-  /// @param id empty until every node of a cluster of version 1 is upgraded
-  /// @param version the cluster version, which all nodes support
+  /// @param id empty until the node has learned it
+  /// @param version that of the protocol between the nodes
   public record Identity(String id, int version) {
-    static final Identity NONE = new Identity("", 1);
+    static final Identity NONE = new Identity("", 0);
   }
 
   /// Consecutive slots of one shard.
@@ -104,24 +97,13 @@ public record LayoutStatus(
   ///
   /// @param state `online`, `unreachable` or `leaving`
   /// @param release the version of its software; empty if unknown
-  /// @param supported the highest cluster version that it supports; null if unknown
   /// @param keys the ids of the cluster keys that it trusts, beginning with the one that it uses
   public record Node(
-      String id,
-      String address,
-      String zone,
-      String state,
-      String release,
-      @Nullable Integer supported,
-      List<String> keys) {
-    public Node {
-      release = Objects.requireNonNullElse(release, ""); // Older servers send neither.
-      keys = Objects.requireNonNullElse(keys, List.of());
-    }
+      String id, String address, String zone, String state, String release, List<String> keys) {
 
     /// Creates the status of a node whose software is unknown.
     public Node(String id, String address, String zone, String state) {
-      this(id, address, zone, state, "", null, List.of());
+      this(id, address, zone, state, "", List.of());
     }
   }
 

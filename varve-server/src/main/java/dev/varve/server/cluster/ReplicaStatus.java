@@ -1,7 +1,5 @@
 package dev.varve.server.cluster;
 
-import java.util.Objects;
-
 /// The state of one shard's replica on one node.
 ///
 /// @param id the node's id, as eight hexadecimal digits
@@ -28,9 +26,6 @@ public record ReplicaStatus(
     long snapshotReceived,
     long snapshotBytes,
     String problem) {
-  public ReplicaStatus {
-    problem = Objects.requireNonNullElse(problem, ""); // Older servers send none.
-  }
 
   /// Creates the status of a replica without a problem.
   public ReplicaStatus(

@@ -32,7 +32,7 @@ public enum Request {
   PUBLISH,
 
   // Migrations. The fields begin with the attempt, the first slot and the last slot. Each result
-  // ends with ClientLatency.slowdown. Release 0.1.1 omits that, and ignores the optional fields.
+  // ends with ClientLatency.slowdown.
   /// Starts an attempt as the source.
   SEND,
   /// Starts an attempt as the target.

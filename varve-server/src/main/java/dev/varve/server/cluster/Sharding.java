@@ -14,17 +14,9 @@ public interface Sharding {
   /// Returns whether shards besides shard 0 exist.
   boolean isSharded();
 
-  /// Returns whether the cluster version is at least 2, so that every node runs 0.2.0 or later.
-  boolean isUpgraded();
-
   /// Returns a number that identifies a restored cluster, and 0 for any other.
   default long history() {
     return 0;
-  }
-
-  /// Returns the cluster version in force.
-  default int version() {
-    return isUpgraded() ? 2 : 1;
   }
 
   /// Returns the last known owner of a slot. Only the shard itself knows for certain.

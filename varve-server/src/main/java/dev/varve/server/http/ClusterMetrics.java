@@ -32,7 +32,10 @@ final class ClusterMetrics {
   }
 
   private static void layout(Samples all, LayoutStatus layout) {
-    all.gauge("cluster.version", "The cluster version in force.", layout.cluster().version());
+    all.gauge(
+        "cluster.version",
+        "The version of the protocol between the nodes.",
+        layout.cluster().version());
     for (LayoutStatus.Node node : layout.nodes()) {
       all.with("node", node.address())
           .with("release", node.release())

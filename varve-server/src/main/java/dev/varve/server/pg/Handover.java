@@ -120,12 +120,11 @@ final class Handover implements Forwarding {
       return false;
     }
     long since = System.nanoTime();
-    input.checkWith(
-        () -> {
-          if (System.nanoTime() - since > IDLE_NANOS_MAX) {
-            throw ShardRole.needsLeader();
-          }
-        });
+    input.checkWith(() -> {
+      if (System.nanoTime() - since > IDLE_NANOS_MAX) {
+        throw ShardRole.needsLeader();
+      }
+    });
     try {
       var _ = in.peek();
       return false;
@@ -178,16 +177,13 @@ final class Handover implements Forwarding {
   /// Continues a session that has moved here, from the rest of its tunnel's opening.
   void restore(Packet.Reader opening, Backend backend) throws IOException {
     int messages = opening.integer();
-    // A node of release 0.2.0 sends nothing more.
-    boolean replicates = opening.hasMore() && opening.flag();
-    byte[] transaction = opening.hasMore() ? opening.bytes() : new byte[0];
+    boolean replicates = opening.flag();
+    byte[] transaction = opening.bytes();
     if (transaction.length > 0) {
       client.deputy().resume(transaction);
     }
     backend.repeat(messages, transaction.length > 0);
-    if (opening.hasMore()) {
-      backend.compareWith(opening.list(opening::text));
-    }
+    backend.compareWith(opening.list(opening::text));
     if (replicates) {
       backend.replicate();
       client.movesTransactions(false);

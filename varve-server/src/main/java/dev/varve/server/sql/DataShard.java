@@ -97,7 +97,7 @@ final class DataShard {
         ReplicatedStorage storage = new ReplicatedStorage(node, id, store, committer);
         latest = storage;
         if (storage.isCurrent() && !closed) {
-          ShardHost.recover(storage);
+          Database.recoverShard(storage);
           Database database = Database.through(storage);
           database.restrictFiles(null);
           open = new Open(storage, database, database.hostShard());

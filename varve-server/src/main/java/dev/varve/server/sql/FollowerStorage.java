@@ -30,11 +30,6 @@ final class FollowerStorage implements Storage, DeputyLink {
   }
 
   @Override
-  public boolean hasVersion4() {
-    return cluster.sharding().version() >= 4;
-  }
-
-  @Override
   public void follow(FollowedLog opened) {
     log = opened;
     tap.direct(opened);
@@ -90,11 +85,9 @@ final class FollowerStorage implements Storage, DeputyLink {
     throw new SqlException(SqlState.READ_ONLY_SQL_TRANSACTION, "only the leader can write");
   }
 
-  /// Returns whether every node serves deputies, and this site can write.
+  /// Returns whether there are data shards, and this site can write.
   boolean allowsDeputies() {
-    return cluster.sharding().version() >= 3
-        && cluster.sharding().isSharded()
-        && cluster.sharding().writeRefusal() == null;
+    return cluster.sharding().isSharded() && cluster.sharding().writeRefusal() == null;
   }
 
   @Override

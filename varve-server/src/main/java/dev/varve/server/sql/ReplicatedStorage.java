@@ -52,11 +52,6 @@ final class ReplicatedStorage implements Storage, ShardLink {
     return false;
   }
 
-  @Override
-  public boolean isUpgraded() {
-    return node.sharding.isUpgraded();
-  }
-
   /// Returns whether this node has led without a break. Once false, it stays false.
   @Override
   public boolean isCurrent() {
@@ -79,11 +74,6 @@ final class ReplicatedStorage implements Storage, ShardLink {
   @Override
   public boolean mayPipeline() {
     return true;
-  }
-
-  @Override
-  public boolean adoptsRuns() {
-    return hasLatestVersion();
   }
 
   @Override
@@ -193,16 +183,6 @@ final class ReplicatedStorage implements Storage, ShardLink {
   }
 
   @Override
-  public boolean numbersCommits() {
-    return hasLatestVersion();
-  }
-
-  @Override
-  public boolean hasLatestVersion() {
-    return node.sharding.version() >= 3;
-  }
-
-  @Override
   public SqlMemory memory() {
     return node.memory;
   }
@@ -263,11 +243,6 @@ final class ReplicatedStorage implements Storage, ShardLink {
     return new SqlException(
         SqlState.ADMIN_SHUTDOWN,
         "this node is no longer the leader; any open transaction was rolled back");
-  }
-
-  @Override
-  public boolean hasVersion4() {
-    return node.sharding.version() >= 4;
   }
 
   @Override

@@ -291,7 +291,7 @@ public final class SqlService implements AutoCloseable {
 
   /// Returns whether sessions that need the leader move there from this node.
   public boolean forwards() {
-    return cluster != null && !isLeader() && hasWritableLeader() && cluster.sharding().isUpgraded();
+    return cluster != null && !isLeader() && hasWritableLeader();
   }
 
   /// Opens a tunnel to the leader; see [Tunnels#open].

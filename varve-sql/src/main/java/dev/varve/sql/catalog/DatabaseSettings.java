@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// A store starts with the *main* database, which has the names in [#MAIN_NAMES].
 ///
 /// @param values the settings that `ALTER DATABASE` gives to new sessions, by name
-/// @param keepsUtc whether sessions start in UTC whatever their client's zone is. That holds for a
-///   database of a release without time zones, whose `timestamp` values are in UTC, until its owner
-///   sets or resets the zone.
 /// @param rolesMustExist in the main database, whether a connection in process can no longer make
 ///   an unknown user an administrator
 /// @param system in the main database, the values of `ALTER SYSTEM`
@@ -28,7 +25,6 @@ public record DatabaseSettings(
     int id,
     String name,
     Map<String, String> values,
-    boolean keepsUtc,
     boolean rolesMustExist,
     Map<String, String> system)
     implements Definition {
@@ -38,9 +34,6 @@ public record DatabaseSettings(
   /// The main database without that entry.
   public static final DatabaseSettings NONE = new DatabaseSettings(ID, Parser.DATABASE);
 
-  /// The main database of a store that an earlier release created.
-  public static final DatabaseSettings RELEASED = NONE.with(Map.of(), true);
-
   /// The names of the main database: its own, the one to which tools connect for maintenance, and
   /// the one that clients derive from the first user.
   public static final Set<String> MAIN_NAMES = Set.of(Parser.DATABASE, "postgres", Role.DEFAULT);
@@ -48,12 +41,9 @@ public record DatabaseSettings(
   /// The names of the empty templates.
   public static final Set<String> TEMPLATES = Set.of("template0", "template1");
 
-  /// Releases up to 0.4.0 stored the names of dropped databases here.
-  private static final int RETIRED_TAG = 5;
-
   /// Creates a database without settings.
   public DatabaseSettings(int id, String name) {
-    this(id, name, Map.of(), false, false, Map.of());
+    this(id, name, Map.of(), false, Map.of());
   }
 
   static Catalog.Key key(String name) {
@@ -119,13 +109,13 @@ public record DatabaseSettings(
   }
 
   /// Returns a copy with other settings.
-  public DatabaseSettings with(Map<String, String> changed, boolean utc) {
-    return new DatabaseSettings(id, name, changed, utc, rolesMustExist, system);
+  public DatabaseSettings with(Map<String, String> changed) {
+    return new DatabaseSettings(id, name, changed, rolesMustExist, system);
   }
 
   /// Returns a copy with other values of `ALTER SYSTEM`.
   public DatabaseSettings withSystem(Map<String, String> changed) {
-    return new DatabaseSettings(id, name, values, keepsUtc, rolesMustExist, changed);
+    return new DatabaseSettings(id, name, values, rolesMustExist, changed);
   }
 
   /// Returns the main database.
@@ -140,12 +130,12 @@ public record DatabaseSettings(
 
   /// Returns a copy with another name.
   public DatabaseSettings named(String newName) {
-    return new DatabaseSettings(id, newName, values, keepsUtc, rolesMustExist, system);
+    return new DatabaseSettings(id, newName, values, rolesMustExist, system);
   }
 
   /// Returns a copy in which [#rolesMustExist].
   public DatabaseSettings requiringRoles() {
-    return new DatabaseSettings(id, name, values, keepsUtc, true, system);
+    return new DatabaseSettings(id, name, values, true, system);
   }
 
   /// Returns a new entry for the database.
@@ -161,7 +151,6 @@ public record DatabaseSettings(
   void write(TaggedRecord.Writer out) {
     out.records(
             1, values.entrySet(), (o, each) -> o.text(1, each.getKey()).text(2, each.getValue()))
-        .flag(2, keepsUtc)
         .number(3, storedId(id))
         .text(4, id == ID ? null : name)
         .records(
@@ -177,12 +166,10 @@ public record DatabaseSettings(
   }
 
   static DatabaseSettings read(TaggedRecord.Reader in) {
-    var _ = in.texts(RETIRED_TAG);
     return new DatabaseSettings(
         readId(in, 3),
         requireNonNullElse(in.optionalText(4), Parser.DATABASE),
         readValues(in, 1),
-        in.flag(2),
         in.flag(TaggedRecord.IGNORABLE),
         readValues(in, 6));
   }

@@ -43,10 +43,7 @@ public record Entry(
     /// [#ROW_SECURITY] also restricts the owner.
     FORCE_ROW_SECURITY,
     /// Changes of the rows are noted for sync.
-    SYNCED,
-    /// A sequence whose users have been granted it. Releases before 0.3.0 did not ask for that, so
-    /// the upgrade grants those without this flag.
-    STRICT_PRIVILEGES
+    SYNCED
   }
 
   /// Discards privileges on the state of a roll-up, which [Rights] derives from its view.
@@ -218,11 +215,6 @@ public record Entry(
       return this;
     }
     return new Entry(definition, namespace, grants, comments, references, changed, source, hints);
-  }
-
-  /// Returns whether the entry has [Flag#STRICT_PRIVILEGES].
-  public boolean isStrict() {
-    return flags.contains(Flag.STRICT_PRIVILEGES);
   }
 
   /// Returns a copy in another schema.

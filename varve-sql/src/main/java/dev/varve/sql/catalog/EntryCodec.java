@@ -25,10 +25,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored form of an entry, described in `docs/format/sql.md`.
 public final class EntryCodec {
-  /// The tag of a flag that an older node of a cluster drops, as it makes no such checks.
-  private static final int STRICT_PRIVILEGES = TaggedRecord.IGNORABLE;
 
   private static final int HINTS = TaggedRecord.IGNORABLE + 1;
+
+  /// Has the form of [#decode].
+  public interface Decoder {
+    /// Decodes one record.
+    Entry decode(byte[] record, LongFunction<@Nullable SqlType> types);
+  }
 
   private EntryCodec() {}
 
@@ -53,9 +57,8 @@ public final class EntryCodec {
                     entry.comments().entrySet(),
                     (o, comment) -> o.text(1, comment.getKey()).text(2, comment.getValue()))
                 .records(6, entry.references(), EntryCodec::writeQuery)
-                .texts(7, names(entry.with(Entry.Flag.STRICT_PRIVILEGES, false).flags()))
+                .texts(7, names(entry.flags()))
                 .record(8, entry.source(), EntryCodec::writeQuery)
-                .flag(STRICT_PRIVILEGES, entry.isStrict())
                 .record(
                     HINTS,
                     entry.hints().equals(Hints.NONE) ? null : entry.hints(),
@@ -63,21 +66,26 @@ public final class EntryCodec {
   }
 
   /// Decodes all entries, given by id. One that defines a type is decoded before its users.
-  public static Collection<Entry> decodeAll(Map<Integer, byte[]> records) {
+  public static Collection<Entry> decodeAll(Map<Integer, byte[]> records, Decoder decoder) {
     Map<Integer, Entry> decoded = new TreeMap<>();
-    records.keySet().forEach(id -> decode(id, records, decoded, new HashSet<>()));
+    records.keySet().forEach(id -> decode(id, records, decoder, decoded, new HashSet<>()));
     return decoded.values();
   }
 
   private static @Nullable Entry decode(
-      int id, Map<Integer, byte[]> records, Map<Integer, Entry> decoded, Set<Integer> started) {
+      int id,
+      Map<Integer, byte[]> records,
+      Decoder decoder,
+      Map<Integer, Entry> decoded,
+      Set<Integer> started) {
     byte[] bytes = records.get(id);
     if (bytes != null && !decoded.containsKey(id) && started.add(id)) {
       decoded.put(
           id,
-          decode(
+          decoder.decode(
               bytes,
-              oid -> UserTypes.find(oid, other -> decode(other, records, decoded, started))));
+              oid ->
+                  UserTypes.find(oid, other -> decode(other, records, decoder, decoded, started))));
     }
     return decoded.get(id);
   }
@@ -91,17 +99,15 @@ public final class EntryCodec {
         types,
         in -> {
           EntryKind kind = in.choice(1, EntryKind.TABLE);
-          return IndexRules.review(
-              new Entry(
-                      in.record(2, definition -> readDefinition(kind, definition)),
-                      in.integer(3),
-                      requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
-                      map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
-                      in.records(6, EntryCodec::readQuery),
-                      constants(in, 7, Entry.Flag.class),
-                      in.optionalRecord(8, EntryCodec::readQuery))
-                  .with(Entry.Flag.STRICT_PRIVILEGES, in.flag(STRICT_PRIVILEGES))
-                  .with(requireNonNullElse(in.optionalRecord(HINTS, Hints::read), Hints.NONE)));
+          return new Entry(
+                  in.record(2, definition -> readDefinition(kind, definition)),
+                  in.integer(3),
+                  requireNonNullElse(in.optionalRecord(4, Grants::read), Grants.NONE),
+                  map(in.records(5, comment -> Map.entry(comment.text(1), comment.text(2)))),
+                  in.records(6, EntryCodec::readQuery),
+                  constants(in, 7, Entry.Flag.class),
+                  in.optionalRecord(8, EntryCodec::readQuery))
+              .with(requireNonNullElse(in.optionalRecord(HINTS, Hints::read), Hints.NONE));
         });
   }
 

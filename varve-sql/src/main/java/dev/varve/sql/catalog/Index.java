@@ -2,17 +2,20 @@ package dev.varve.sql.catalog;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /// An index. The primary key is the index whose space holds the rows.
 ///
 /// @param kind [#ORDERED], [#INVERTED] or the name of a registered index kind
 /// @param columns positions in the table, or [#EXPRESSION]
 /// @param ready false during an online build, when writers maintain the index but queries ignore it
-/// @param rules the version of the [IndexRules] that its entries follow
+/// @param isOutdated whether a correction has changed some of its entries, so that it must be
+///   rebuilt
 public record Index(
     int id,
     String name,
@@ -26,7 +29,7 @@ public record Index(
     IndexShape shape,
     Origin origin,
     Deferral deferral,
-    int rules) {
+    boolean isOutdated) {
   /// The kind of the built-in index.
   public static final String ORDERED = "btree";
 
@@ -57,7 +60,7 @@ public record Index(
     PLAIN
   }
 
-  /// Creates an index that follows the current rules.
+  /// Creates an index that is not outdated.
   public Index(
       int id,
       String name,
@@ -84,7 +87,7 @@ public record Index(
         shape,
         origin,
         deferral,
-        IndexRules.CURRENT);
+        false);
   }
 
   /// Creates an index on columns, for all rows.
@@ -154,7 +157,7 @@ public record Index(
         shape.rearranged(order, operators),
         origin,
         deferral,
-        rules);
+        isOutdated);
   }
 
   /// Returns the type of a part of the key.
@@ -215,12 +218,32 @@ public record Index(
         shape,
         origin,
         deferral,
-        rules);
+        isOutdated);
   }
 
-  /// Returns whether a correction has changed some of its entries, so that it must be rebuilt.
-  public boolean isOutdated() {
-    return rules < IndexRules.CURRENT;
+  /// Returns whether the key holds a `pg_lsn`, whose outdated entries cannot even be looked up.
+  public boolean hasPositions(Table table) {
+    return IntStream.range(0, columns.size())
+        .anyMatch(
+            part -> UserTypes.anyPart(type(table, part), each -> each.base().equals(Lsn.TYPE)));
+  }
+
+  /// Returns a copy that must be rebuilt.
+  public Index asOutdated() {
+    return new Index(
+        id,
+        name,
+        space,
+        kind,
+        role,
+        columns,
+        descending,
+        options,
+        ready,
+        shape,
+        origin,
+        deferral,
+        true);
   }
 
   /// Returns whether queries may use it.
@@ -243,7 +266,7 @@ public record Index(
         shape,
         origin,
         deferral,
-        IndexRules.CURRENT);
+        false);
   }
 
   /// Returns a copy with other column positions.
@@ -261,7 +284,7 @@ public record Index(
         shape,
         origin,
         deferral,
-        rules);
+        isOutdated);
   }
 
   /// Returns a copy that queries may or may not use.
@@ -279,7 +302,7 @@ public record Index(
         shape,
         origin,
         deferral,
-        rules);
+        isOutdated);
   }
 
   /// Returns a copy with other optional clauses.
@@ -297,7 +320,7 @@ public record Index(
         value,
         origin,
         deferral,
-        rules);
+        isOutdated);
   }
 
   /// Returns a copy that enforces a constraint.
@@ -315,7 +338,7 @@ public record Index(
         shape,
         declaration,
         when,
-        rules);
+        isOutdated);
   }
 
   /// Returns a copy whose key and included columns are at mapped positions.

@@ -34,7 +34,7 @@ public final class Renumbering {
     ids.put(from, to);
     Map<Integer, byte[]> records = new HashMap<>();
     entries.forEach(entry -> records.put(id(entry.id()), EntryCodec.encode(entry, this::id)));
-    EntryCodec.decodeAll(records).forEach(copy -> copies.put(copy.id(), copy));
+    EntryCodec.decodeAll(records, EntryCodec::decode).forEach(copy -> copies.put(copy.id(), copy));
   }
 
   /// Returns the id that replaces one. Those of built-in objects stay.

@@ -331,7 +331,8 @@ public record Table(
         head);
   }
 
-  Table withIndexes(List<Index> value) {
+  /// Returns a copy with other indexes.
+public Table withIndexes(List<Index> value) {
     return new Table(
         id,
         name,

@@ -26,21 +26,9 @@ public final class TableCodec {
 
   private TableCodec() {}
 
-  /// Encodes a table as a record of its own.
-  public static byte[] encode(Table table) {
-    return TaggedRecord.encode(out -> write(out, table));
-  }
-
-  /// Returns a hash of a table that is the same in every release that can read it.
+  /// Returns a hash of what a table's definition means, without its hints.
   public static int fingerprint(Table table) {
     return Arrays.hashCode(TaggedRecord.encodeEssential(out -> write(out, table)));
-  }
-
-  /// Decodes a table's record, which a release may have written.
-  public static Table decode(byte[] bytes) {
-    return TaggedRecord.isTagged(bytes)
-        ? TaggedRecord.decode(bytes, TableCodec::read)
-        : new ReleasedTableRecord(bytes).table();
   }
 
   /// Encodes a foreign key as a record of its own.
@@ -60,7 +48,7 @@ public final class TableCodec {
         .record(3, table.space(), TableCodec::writeSpace)
         .records(4, table.columns(), TableCodec::writeColumn)
         .number(5, table.slots())
-        .records(6, table.indexes(), (each, index) -> writeIndex(each, table, index))
+        .records(6, table.indexes(), TableCodec::writeIndex)
         .records(
             7,
             table.checks(),
@@ -94,11 +82,6 @@ public final class TableCodec {
 
   /// Reads a table's fields.
   public static Table read(Reader in) {
-    Table table = readFields(in);
-    return IndexRules.current(table, index -> !IndexRules.isRecorded(table, index));
-  }
-
-  private static Table readFields(Reader in) {
     return new Table(
         in.integer(1),
         in.text(2),
@@ -172,7 +155,7 @@ public final class TableCodec {
         in.integer(11));
   }
 
-  private static void writeIndex(Writer out, Table table, Index index) {
+  private static void writeIndex(Writer out, Index index) {
     IndexShape shape = index.shape();
     out.id(1, index.id())
         .text(2, index.name())
@@ -206,7 +189,7 @@ public final class TableCodec {
             30,
             shape.exclusion(),
             (o, e) -> o.text(1, String.join(" ", e.operators())).numbers(2, e.declared()))
-        .number(TaggedRecord.IGNORABLE, IndexRules.isRecorded(table, index) ? index.rules() : 0);
+        .flag(31, index.isOutdated());
   }
 
   private static Index readIndex(Reader in) {
@@ -251,7 +234,7 @@ public final class TableCodec {
                 30, e -> new Exclusion(List.of(e.text(1).split(" ", -1)), e.integers(2)))),
         in.choice(12, Index.Origin.UNKNOWN),
         in.choice(13, Deferral.NOT_DEFERRABLE),
-        in.integer(TaggedRecord.IGNORABLE));
+        in.flag(31));
   }
 
   private static Part readPart(Reader in) {

@@ -32,7 +32,6 @@ public final class TaggedRecord {
   /// The first tag of the fields that a reader may drop without changing any result.
   public static final int IGNORABLE = 1000;
 
-  /// No record of a release starts with this byte.
   private static final int MARKER = 0xff;
 
   private static final int VERSION = 1;
@@ -40,11 +39,6 @@ public final class TaggedRecord {
   private record Field(long tag, ByteBuffer payload) {}
 
   private TaggedRecord() {}
-
-  /// Returns whether the bytes are a tagged record, as opposed to one that a release wrote.
-  public static boolean isTagged(byte[] bytes) {
-    return bytes.length > 0 && (bytes[0] & 0xff) == MARKER;
-  }
 
   /// Encodes the fields that `fields` writes.
   public static byte[] encode(Consumer<Writer> fields) {
@@ -76,7 +70,7 @@ public final class TaggedRecord {
   /// Decodes a record that may name user-defined types, which `types` finds by object identifier.
   public static <T> T decode(
       byte[] bytes, LongFunction<@Nullable SqlType> types, Function<Reader, T> decoder) {
-    if (!isTagged(bytes) || bytes.length < 2) {
+    if (bytes.length < 2 || (bytes[0] & 0xff) != MARKER) {
       throw corrupt("it has no header");
     }
     if (bytes[1] != VERSION) {
@@ -307,7 +301,13 @@ public final class TaggedRecord {
     }
 
     /// Leaves the remaining fields unread.
-    void skipRest() {
+    public void skipRest() {
+      unread.clear();
+    }
+
+    /// Writes the remaining fields unchanged.
+    public void copyRest(Writer out) {
+      unread.forEach(field -> out.bytes((int) field.tag, array(field.payload)));
       unread.clear();
     }
 

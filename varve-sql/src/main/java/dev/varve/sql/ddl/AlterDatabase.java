@@ -28,14 +28,11 @@ record AlterDatabase(DdlContext ddl) {
           SqlState.INVALID_PARAMETER_VALUE, "a database cannot set " + setting.name());
     }
     DatabaseSettings old = (DatabaseSettings) entry.definition();
-    boolean zone =
-        command.setting() != null && command.setting().text().equalsIgnoreCase("timezone");
-    ddl.editor()
-        .set(
-            ddl.schema()
-                .with(
-                    entry.with(
-                        old.with(changed(ddl, old.values(), command), old.keepsUtc() && !zone))));
+    Map<String, String> values = new TreeMap<>(old.values());
+    if (setting == SettingTable.TIME_ZONE) {
+      values.remove(SettingTable.ENFORCE_TIME_ZONE.name()); // It was meant for the former zone.
+    }
+    ddl.editor().set(ddl.schema().with(entry.with(old.with(changed(ddl, values, command)))));
   }
 
   /// Returns the entry of a database, and first creates that of the main one if it is missing.
@@ -54,7 +51,6 @@ record AlterDatabase(DdlContext ddl) {
   /// Runs `ALTER SYSTEM`, whose values are kept with the main database.
   void applyToSystem(CatalogCommand.SetDatabase command) {
     Privileges.requireAdministrator(ddl.statement(), "run ALTER SYSTEM");
-    ddl.statement().transaction().store().gate.checkVersion4("ALTER SYSTEM");
     Entry main = lock(ddl, command.name());
     Map<String, String> values = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     if (command.setting() != null) {
@@ -84,11 +80,10 @@ record AlterDatabase(DdlContext ddl) {
     if (command.setting() == null) {
       Map<String, String> kept = new TreeMap<>(old);
       kept.keySet()
-          .removeIf(
-              each ->
-                  ddl.statement().caller().isAdministrator()
-                      || Stream.ofNullable(SettingTable.find(each))
-                          .noneMatch(known -> known.is(Setting.Trait.ENFORCED)));
+          .removeIf(each ->
+              ddl.statement().caller().isAdministrator()
+                  || Stream.ofNullable(SettingTable.find(each))
+                      .noneMatch(known -> known.is(Setting.Trait.ENFORCED)));
       return kept;
     }
     String name = command.setting().text();

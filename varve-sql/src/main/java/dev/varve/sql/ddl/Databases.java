@@ -18,6 +18,7 @@ import dev.varve.sql.type.SqlState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +37,7 @@ record Databases(DdlContext ddl) {
     Map<String, String> values =
         ddl.schema().isStrict() ? Map.of(SettingTable.STRICT.name(), "on") : Map.of();
     DatabaseSettings database =
-        new DatabaseSettings(ddl.editor().newId(), newName(create.name())).with(values, false);
+        new DatabaseSettings(ddl.editor().newId(), newName(create.name())).with(values);
     RoleNames roles = new RoleNames(ddl);
     String owner = ddl.statement().caller().user();
     if (create.owner() != null) {
@@ -46,7 +47,7 @@ record Databases(DdlContext ddl) {
     Grants owned = Grants.NONE.withOwner(roles.rights().owner(owner));
     Entry entry = database.entry().with(owned).with(Entry.Flag.TEMPLATE, create.isTemplate());
     if (template != null) {
-      DatabaseSettings zoned = database.with(values, DatabaseSettings.of(template).keepsUtc());
+      DatabaseSettings zoned = database.with(withEnforcedZone(values, template));
       new DatabaseCopy(ddl, template, entry.with(zoned)).run();
     } else {
       Namespace first = new Namespace(ddl.editor().newId(), Namespace.PUBLIC.name(), database.id());
@@ -162,5 +163,18 @@ record Databases(DdlContext ddl) {
     // Changes of databases wait for each other.
     ddl.editor().lockDatabaseSettings();
     return entry;
+  }
+
+  /// A zone that a template enforces is that of its `timestamp` values, so the copy keeps it.
+  private static Map<String, String> withEnforcedZone(Map<String, String> values, Entry template) {
+    Map<String, String> kept = new TreeMap<>(DatabaseSettings.of(template).values());
+    String enforce = SettingTable.ENFORCE_TIME_ZONE.name();
+    kept.keySet()
+        .retainAll(
+            kept.containsKey(enforce)
+                ? List.of(enforce, SettingTable.TIME_ZONE.name())
+                : List.of());
+    kept.putAll(values);
+    return kept;
   }
 }

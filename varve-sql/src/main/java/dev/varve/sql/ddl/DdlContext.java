@@ -14,7 +14,6 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Securable;
-import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.catalog.UserCast;
@@ -166,7 +165,6 @@ record DdlContext(
                     .rights()
                     .forNew(Securable.of(definition.kind()), schema().path().database(), namespace))
             .with(Entry.Flag.UNLOGGED, persistence == Persistence.UNLOGGED)
-            .with(Entry.Flag.STRICT_PRIVILEGES, definition instanceof Sequence)
             .with(
                 Entry.Flag.DELETE_ROWS_ON_COMMIT,
                 definition instanceof Table && persistence == Persistence.DELETE_ROWS)

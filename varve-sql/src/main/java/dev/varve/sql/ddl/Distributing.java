@@ -13,7 +13,6 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.Storage;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -46,28 +45,21 @@ final class Distributing {
   /// @param byColumn whether it is a column table other than a time series
   static boolean isContiguous(DdlContext ddl, Map<String, String> options, boolean byColumn) {
     return isContiguous(
-        ddl,
         options,
         columnOf(options) != null && !byColumn,
         ddl.statement().role() == ShardRole.COORDINATOR);
   }
 
   private static boolean isContiguous(
-      DdlContext ddl, Map<String, String> options, boolean possible, boolean byDefault) {
-    Storage storage = ddl.statement().transaction().store().storage;
+      Map<String, String> options, boolean possible, boolean byDefault) {
     if (options.getOrDefault(CONTIGUOUS, "none").equals("none")) {
-      return possible && byDefault && storage.hasVersion4();
+      return possible && byDefault;
     }
     boolean wanted = isOn(options, CONTIGUOUS);
     if (wanted && !possible) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "only a row table or time series with a distribution column can be contiguous");
-    }
-    if (wanted && !storage.hasVersion4()) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "a contiguous table needs cluster version 4; upgrade all nodes first");
     }
     return wanted;
   }
@@ -79,7 +71,6 @@ final class Distributing {
       TableDraft draft, Map<String, String> options, boolean byColumn, boolean moves) {
     draft.banded =
         isContiguous(
-            draft.ddl,
             options,
             draft.distribution != null && draft.distribution >= 0 && !byColumn,
             (moves || options.containsKey(CONTIGUOUS))
@@ -208,11 +199,10 @@ final class Distributing {
   }
 
   private static void dropSlotIndex(TableDraft draft) {
-    draft.indexes.removeIf(
-        index ->
-            index.columns().size() == 1
-                && index.shape().texts().stream()
-                    .anyMatch(sql -> sql.startsWith(Distribution.FUNCTION + "(")));
+    draft.indexes.removeIf(index ->
+        index.columns().size() == 1
+            && index.shape().texts().stream()
+                .anyMatch(sql -> sql.startsWith(Distribution.FUNCTION + "(")));
   }
 
   /// Adds the index by which a range of slots is read. A column table scans the one column instead.

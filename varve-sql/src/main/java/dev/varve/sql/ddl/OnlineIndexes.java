@@ -284,9 +284,7 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
       for (Index index : table.indexes()) {
         if (!index.ready()) {
           store.open(index.space()).setDormant(true);
-          if (store.mayChangeSchema()
-              && store.open(table.space()).owners().isEmpty()
-              && store.catalog().owners().isEmpty()) {
+          if (store.open(table.space()).owners().isEmpty() && store.catalog().owners().isEmpty()) {
             remove(new Target(table, index));
           }
         }

@@ -130,12 +130,6 @@ final class SeriesOptions {
       throw draft.invalid(
           "needs TIMESERIES(column) for " + (key != null ? "deduplicate" : "TTL or max_size"));
     }
-    if ((group != null || key != null)
-        && !draft.ddl.statement().transaction().store().storage.hasVersion4()) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED,
-          "size_group and deduplicate need every node of the cluster to be upgraded");
-    }
     long maxBytes = size == null ? old.maxBytes() : bytes(size);
     String shared = group == null ? old.sizeGroup() : group.equals("none") ? null : group;
     if (maxBytes == 0 && group != null && shared != null) {

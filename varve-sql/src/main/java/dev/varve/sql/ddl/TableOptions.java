@@ -3,7 +3,6 @@ package dev.varve.sql.ddl;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
-import dev.varve.sql.setting.Notice;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -56,19 +55,6 @@ final class TableOptions {
     return rest;
   }
 
-  /// A node of release 0.3.0 does not tell it from the default.
-  private static TableEngine namedTree(DdlContext ddl) {
-    if (ddl.statement().transaction().store().storage.hasVersion4()) {
-      return TableEngine.BTREE;
-    }
-    ddl.statement()
-        .notice(
-            Notice.of(
-                "the table gets the default engine, and may move to lsm; set its engine again after"
-                    + " the cluster's upgrade"));
-    return TableEngine.DEFAULT;
-  }
-
   /// Rejects unknown options, and returns the engine that the options name.
   static TableEngine engine(DdlContext ddl, Map<String, String> options, TableEngine absent) {
     for (String option : withoutHints(options).keySet()) {
@@ -83,7 +69,7 @@ final class TableOptions {
     }
     return switch (options.getOrDefault("engine", absent.name()).toLowerCase(Locale.ROOT)) {
       case "default", Table.COLUMNAR -> TableEngine.DEFAULT;
-      case "btree" -> namedTree(ddl);
+      case "btree" -> TableEngine.BTREE;
       case "lsm" -> TableEngine.LSM;
       case "rbtree" -> TableEngine.RBTREE;
       default ->

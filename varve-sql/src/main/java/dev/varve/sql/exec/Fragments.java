@@ -114,7 +114,7 @@ public final class Fragments {
     @Override
     public byte[] handle(byte[] request) {
       MessageReader in = new MessageReader(request, context.schema().catalog());
-      String user = RemoteRows.caller(in);
+      String user = in.optionalText();
       Supplier<byte[]> work = () -> in.flag() ? changes.run(in) : read(in);
       return user == null || context.role() == ShardRole.COORDINATOR
           ? work.get()
@@ -165,9 +165,8 @@ public final class Fragments {
               context,
               in.values(),
               () ->
-                  plan.inputs.forEach(
-                      input ->
-                          environment.slot(input.rows()).value = spool(input, in, environment)));
+                  plan.inputs.forEach(input ->
+                      environment.slot(input.rows()).value = spool(input, in, environment)));
       return new Open(key, plan, rows);
     }
 

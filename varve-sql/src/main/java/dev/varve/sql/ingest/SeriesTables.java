@@ -130,18 +130,17 @@ final class SeriesTables {
     Layout empty = Layout.ofNew(origin, deduplicates);
     List<String> created = new ArrayList<>();
     try {
-      session.atomically(
-          () -> {
-            for (Reading reading : firsts) {
-              Layout.Row row = empty.place(reading);
-              if (!row.changes.isEmpty() && row.width() <= SeriesWriter.COLUMNS_MAX) {
-                String name = Names.quote(reading.table());
-                define(name, row.added.values(), deduplicates);
-                run("ALTER TABLE " + name + " " + String.join(", ", row.changes));
-                created.add(name);
-              }
-            }
-          });
+      session.atomically(() -> {
+        for (Reading reading : firsts) {
+          Layout.Row row = empty.place(reading);
+          if (!row.changes.isEmpty() && row.width() <= SeriesWriter.COLUMNS_MAX) {
+            String name = Names.quote(reading.table());
+            define(name, row.added.values(), deduplicates);
+            run("ALTER TABLE " + name + " " + String.join(", ", row.changes));
+            created.add(name);
+          }
+        }
+      });
       created.forEach(name -> listener.accept("CREATE TABLE " + name));
     } catch (SqlException e) {
       if (!Errors.isAboutData(e) && !Errors.isRace(e)) {
@@ -156,8 +155,7 @@ final class SeriesTables {
   }
 
   private boolean deduplicates() {
-    return origin == Origin.LINES
-        && session.runStatement(context -> context.transaction().store().storage.hasVersion4());
+    return origin == Origin.LINES;
   }
 
   private void define(String name, Collection<String> columns, boolean deduplicates) {

@@ -84,7 +84,7 @@ record Admission(SqlStore store) {
       values.put("default_transaction_read_only", "on");
     }
     values.entrySet().removeIf(each -> !mayBecome(user, each.getKey(), each.getValue()));
-    settings.inherit(values, stored.keepsUtc(), home);
+    settings.inherit(values, home);
     settings.follow(store.activities().defaults().values());
   }
 

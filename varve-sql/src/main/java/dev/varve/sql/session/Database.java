@@ -12,8 +12,9 @@ import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Role;
+import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.catalog.SearchPath;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.ddl.IndexUpgrade;
 import dev.varve.sql.ddl.OnlineIndexes;
 import dev.varve.sql.ddl.Owners;
 import dev.varve.sql.ddl.TemporaryObjects;
@@ -23,6 +24,7 @@ import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.CatalogRecords;
 import dev.varve.sql.storage.IndexKind;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SqlStore;
@@ -47,14 +49,14 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.time.Zone;
-import dev.varve.sql.upgrade.DefinitionUpgrade;
 import dev.varve.sql.upgrade.HomeZone;
-import dev.varve.sql.upgrade.SequenceRepair;
+import dev.varve.sql.upgrade.Upgrade;
 import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -70,15 +72,16 @@ public final class Database implements AutoCloseable {
     final FunctionRegistry functions = new FunctionRegistry();
     final SqlStore tables;
     final TemporaryObjects temporary;
-    final IndexUpgrade indexUpgrade;
-    final SequenceRepair sequenceRepair;
-    final DefinitionUpgrade definitionUpgrade;
+    final Upgrade upgrade;
     int handles;
 
     Shared(Storage storage) {
+      Upgrade.convertRecords(storage);
+      upgrade = new Upgrade(storage, functions);
       tables =
           new SqlStore(
               storage,
+              upgrade,
               schema -> (sql, columns) -> RowExpression.compile(schema, sql, columns, functions));
       Features.install(tables, storage);
       tables.systemSources(() -> SystemSources.create(functions));
@@ -99,19 +102,11 @@ public final class Database implements AutoCloseable {
         // The store cannot be written now. Queries ignore these indexes; a later open drops them.
       }
 
-      indexUpgrade = new IndexUpgrade(tables, functions);
-      sequenceRepair = new SequenceRepair(tables);
-      definitionUpgrade = new DefinitionUpgrade(tables, functions);
+      // In a cluster the steps may need data shards, which wait for this database to open.
       if (storage.isLocal()) {
-        upgradeIfDue();
+        upgrade.runSteps(tables);
       }
       tables.maintain();
-    }
-
-    void upgradeIfDue() {
-      sequenceRepair.runIfDue();
-      definitionUpgrade.runIfDue();
-      indexUpgrade.runIfDue();
     }
   }
 
@@ -218,7 +213,7 @@ public final class Database implements AutoCloseable {
   /// Opens a session for a user that has logged in, with the settings of its role. Throws if the
   /// user may not connect. An error does not abort a transaction; the caller decides that.
   public Session session(Settings settings, String database, Caller user, Activity activity) {
-    shared.upgradeIfDue();
+    shared.upgrade.runSteps(shared.tables);
     Session session = open(settings, database, user, activity);
     session.abortOnError(false);
     return session;
@@ -266,6 +261,25 @@ public final class Database implements AutoCloseable {
   /// Returns what moves rows to the shards of their slots, or null unless this leads a cluster.
   public @Nullable RowMover mover() {
     return shared.tables.findFeature(RowMover.class);
+  }
+
+  /// Resolves the intents that a data shard's earlier leader has left. It must precede opening the
+  /// shard's database, and waits for the coordinator.
+  public static void recoverShard(Storage storage) {
+    Upgrade.convertCommits(storage);
+    ShardHost.recover(storage);
+  }
+
+  /// Counts the indexes of one kind in a store whose tables need not be open.
+  public static long countIndexes(Store store, String kind) {
+    Upgrade upgrade = new Upgrade(() -> store, new FunctionRegistry());
+    return CatalogRecords.of(store).stream()
+        .map(records ->
+            upgrade.catalog(records, new AtomicInteger(records.readLastId())::incrementAndGet))
+        .flatMap(catalog -> new Schema(catalog, SearchPath.PUBLIC).tablesOfAllDatabases().stream())
+        .flatMap(table -> table.indexes().stream())
+        .filter(index -> index.kind().equals(kind))
+        .count();
   }
 
   /// Starts to serve a coordinator as a data shard. The caller closes the result first.

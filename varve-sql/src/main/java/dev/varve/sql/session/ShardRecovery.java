@@ -5,10 +5,10 @@ import dev.varve.kv.SortedRun;
 import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.shard.StoredRuns;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.shard.ShardHost;
 import dev.varve.sql.storage.shard.ShardRepair;
+import dev.varve.sql.upgrade.Upgrade;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -85,8 +85,11 @@ public final class ShardRecovery {
     return ShardHost.promisedRuns(store);
   }
 
-  private StoredRuns runsIn(Store copy) {
-    return (keyspace, id) -> copier.reopenRun(copy, keyspace, id);
+  /// Ends the intents in a copy of a shard, as a copy of shard 0 decides them.
+  private void settle(Store copy, Store first) {
+    Upgrade.convertCommits(() -> copy);
+    Upgrade.convertCommits(() -> first);
+    ShardRepair.settle(copy, (keyspace, id) -> copier.reopenRun(copy, keyspace, id), first);
   }
 
   private void dropTables() {
@@ -106,7 +109,7 @@ public final class ShardRecovery {
   /// @param decisions the copy of shard 0 that decides the target's transaction in doubt
   /// @param alone whether the target is the only source of rows
   private void fit(Store now, Store decisions, boolean alone, Consumer<ShardRepair> addOthers) {
-    ShardRepair.settle(target, runsIn(target), shard, decisions);
+    settle(target, decisions);
     BitSet slots = ShardRepair.slots(now, shard);
     open(
         now,
@@ -160,7 +163,7 @@ public final class ShardRecovery {
               backup.withShard(
                   other,
                   copy -> {
-                    ShardRepair.settle(copy, runsIn(copy), other, then);
+                    settle(copy, then);
                     open(copy, other, from -> own.addRows(from, slots, false));
                   });
             }

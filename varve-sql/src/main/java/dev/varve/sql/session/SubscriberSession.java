@@ -35,7 +35,7 @@ public final class SubscriberSession implements AutoCloseable {
     Settings settings = new Settings();
     String zone = SettingTable.TIME_ZONE.name();
     DatabaseSettings stored = DatabaseSettings.of(database);
-    Zone home = stored.keepsUtc() ? Zone.UTC : HomeZone.peek(store);
+    Zone home = HomeZone.peek(store);
     settings.start(zone, stored.values().getOrDefault(zone, home.name()));
     settings.start("application_name", subscription.name());
     settings.start("session_replication_role", "replica");

@@ -137,6 +137,10 @@ public final class SettingTable {
   /// Whether the session rejects what only Varve accepts, apart from its named features.
   public static final Setting<Boolean> STRICT = add("varve.strict", false, FLAG);
 
+  /// Whether the zone of a database or role takes the place of the one that a driver offers.
+  public static final Setting<Boolean> ENFORCE_TIME_ZONE =
+      add("varve.enforce_timezone", false, FLAG);
+
   /// The form in which `bytea` is written.
   public static final Setting<ByteaOutput> BYTEA_OUTPUT =
       add("bytea_output", ByteaOutput.HEX, oneOf(ByteaOutput.class));

@@ -444,7 +444,7 @@ public final class Settings implements TypeContext {
   /// Applies a database's settings, except for those that the client has chosen already.
   ///
   /// @param home the zone if neither the database nor the client has one
-  public void inherit(Map<String, String> database, boolean keepsUtc, Zone home) {
+  public void inherit(Map<String, String> database, Zone home) {
     follow(Map.of());
     overridden.clear();
     atLogin.forEach(each ->
@@ -455,8 +455,8 @@ public final class Settings implements TypeContext {
     database.keySet().forEach(name -> overridden.add(name.toLowerCase(Locale.ROOT)));
     uninherited = initial;
     this.home = home;
-    if (!chosen.contains("timezone") || (keepsUtc && zoneOffered)) {
-      setInitial(SettingTable.TIME_ZONE, keepsUtc ? Zone.UTC : home);
+    if (!chosen.contains("timezone")) {
+      setInitial(SettingTable.TIME_ZONE, home);
     }
     database.forEach((name, text) -> {
       if (!chosen.contains(name.toLowerCase(Locale.ROOT)) && !customNames.contains(name)) {
@@ -468,6 +468,10 @@ public final class Settings implements TypeContext {
         }
       }
     });
+    String zone = database.get(SettingTable.TIME_ZONE.name());
+    if (zoneOffered && zone != null && get(SettingTable.ENFORCE_TIME_ZONE)) {
+      setInitial(SettingTable.TIME_ZONE, zone);
+    }
     inherited = initial;
   }
 

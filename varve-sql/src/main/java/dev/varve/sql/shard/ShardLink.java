@@ -23,9 +23,6 @@ public interface ShardLink extends ShardCalls, StoredRuns {
   /// Commits the batch of an intent, even if tables have reached a memory limit since its [#check].
   void commitDecided(WriteBatch batch);
 
-  /// Returns whether every node follows an [Agenda], as from cluster version 3.
-  boolean numbersCommits();
-
   /// Makes the storage reject all further commits, so that the database is opened again.
   void resign();
 

@@ -75,7 +75,7 @@ public final class BorrowedTables implements Participant {
   }
 
   private boolean canLend(Table table, StatementContext snapshot) {
-    if (!store.storage.hasLatestVersion() || !snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
+    if (!snapshot.tuning().allows(Shortcut.BORROWED_TABLES)) {
 
       return false;
     }

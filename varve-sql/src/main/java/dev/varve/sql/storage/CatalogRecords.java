@@ -9,10 +9,8 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
-import dev.varve.sql.catalog.DatabaseSettings;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryCodec;
-import dev.varve.sql.catalog.ReleasedCatalog;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.txn.WriteSet;
@@ -27,14 +25,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the catalog keyspace: a header, the entries and each table's counters.
 public record CatalogRecords(Keyspace keyspace) {
   static final String NAME = "catalog";
-  private static final int FORMAT = 2;
+
+  /// The format that this code writes.
+  public static final int FORMAT = 3;
+
   private static final int COUNTER_BYTES = 24;
   private static final int POSITION_BYTES = 20;
   private static final byte[] HEADER = {'h'};
@@ -42,10 +42,10 @@ public record CatalogRecords(Keyspace keyspace) {
   private static final byte[] UPGRADES = {'r'};
   private static final byte[] ZONE = {'l'};
 
-  /// The number of upgrade steps that this release knows.
-  private static final int UPGRADE_STEPS = 2;
+  /// The number of upgrade steps, which a new catalog does not need.
+  public static final int UPGRADE_STEPS = 3;
 
-  /// 2025-01-01, from which the transaction ids of release 0.3.0 counted microseconds.
+  /// 2025-01-01, from which transaction ids count microseconds until a limit is stored.
   private static final long EPOCH_MILLIS = 1_735_689_600_000L;
 
   /// Returns a store's records, unless it has never had a table.
@@ -64,11 +64,22 @@ public record CatalogRecords(Keyspace keyspace) {
 
   /// Records the last upgrade step that is complete.
   public void putUpgrades(WriteBatch batch, int steps) {
-    batch.put(keyspace, UPGRADES, ByteBuffer.allocate(Integer.BYTES).putInt(steps).array());
+    batch.put(keyspace, UPGRADES, encode(steps));
   }
 
-  /// Returns the time zone of sessions that name none, or null if a release up to 0.4.0 created the
-  /// catalog. A new catalog takes the JVM's zone.
+  /// Likewise in the commit of a transaction.
+  public static void putUpgrades(SqlTransaction transaction, int steps) {
+    SpaceState catalog = transaction.store().catalog();
+    transaction.write(
+        catalog.lock(transaction.writes(catalog), UPGRADES, WriteSet.WRITE), encode(steps), 0);
+  }
+
+  private static byte[] encode(int steps) {
+    return ByteBuffer.allocate(Integer.BYTES).putInt(steps).array();
+  }
+
+  /// Returns the time zone of sessions that name none, or null if an upgraded catalog has none yet.
+  /// A new catalog takes the JVM's zone.
   public @Nullable Zone readZone() {
     byte[] name = keyspace.get(ZONE);
     if (name == null) {
@@ -87,14 +98,10 @@ public record CatalogRecords(Keyspace keyspace) {
     return byId('c').keySet();
   }
 
-  /// Checks the format and returns the last id in use.
-  int readHeader() {
+  /// Returns the catalog's format, or throws if it is unknown.
+  public int readFormat() {
     byte[] header = keyspace.get(HEADER);
-    if (header == null) {
-      return 0;
-    }
-    ByteBuffer in = ByteBuffer.wrap(header);
-    int format = in.getInt();
+    int format = header == null ? FORMAT : ByteBuffer.wrap(header).getInt();
     if (format < 1 || format > FORMAT) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
@@ -104,18 +111,25 @@ public record CatalogRecords(Keyspace keyspace) {
               + FORMAT
               + "; upgrade Varve");
     }
-    return in.getInt();
+    return format;
   }
 
-  /// @param ids allocates ids for the views of a released catalog
-  Catalog readCatalog(IntSupplier ids) {
-    if (!isReleased()) {
-      return Catalog.of(EntryCodec.decodeAll(byId('e')));
-    }
-    Catalog released = ReleasedCatalog.read(values('t'), values('v'), values('g'), ids);
-    return keyspace.get(HEADER) == null
-        ? released
-        : released.with(DatabaseSettings.ID, DatabaseSettings.RELEASED.entry()).committed();
+  /// Returns the last id in use.
+  public int readLastId() {
+    byte[] header = keyspace.get(HEADER);
+    return header == null ? 0 : ByteBuffer.wrap(header).getInt(Integer.BYTES);
+  }
+
+  /// Returns the records of the entries by id.
+  public Map<Integer, byte[]> readEntries() {
+    return byId('e');
+  }
+
+  /// Decodes a catalog of today's format. Without a header, it is that of a new database.
+  public Catalog readCatalog() {
+    return keyspace.contains(HEADER)
+        ? Catalog.of(EntryCodec.decodeAll(readEntries(), EntryCodec::decode))
+        : Catalog.initial();
   }
 
   /// Returns a digest of the entries, which is the same on every replica.
@@ -133,25 +147,11 @@ public record CatalogRecords(Keyspace keyspace) {
 
   /// Reads one role, without decoding the other entries.
   @Nullable Role readRole(String name) {
-    return isReleased()
-        ? null
-        : values('e').stream()
-            .map(EntryCodec::decodeRole)
-            .filter(role -> role != null && role.name().equals(name))
-            .findFirst()
-            .orElse(null);
-  }
-
-  /// A catalog without a header is read as an empty released one.
-  boolean isReleased() {
-    byte[] header = keyspace.get(HEADER);
-    return header == null || ByteBuffer.wrap(header).getInt() < FORMAT;
-  }
-
-  private List<byte[]> values(char kind) {
-    return keyspace.entries(range(kind), Integer.MAX_VALUE).stream()
-        .map(entry -> entry.value())
-        .toList();
+    return readEntries().values().stream()
+        .map(EntryCodec::decodeRole)
+        .filter(role -> role != null && role.name().equals(name))
+        .findFirst()
+        .orElse(null);
   }
 
   boolean hasCounters(Space space) {
@@ -272,24 +272,25 @@ public record CatalogRecords(Keyspace keyspace) {
             Collectors.toMap(each -> ByteBuffer.wrap(each.key()).getInt(1), each -> each.value()));
   }
 
-  /// Writes a catalog's changes. The first change of a released catalog converts all of it.
+  /// Writes a catalog's changes. The first ones also store the entries of a new database.
   void putChanges(WriteBatch batch, Catalog after, List<Catalog.Change> changes, int lastId) {
-    if (isReleased()) {
-      for (char kind : new char[] {'g', 't', 'v'}) {
-        batch.deleteRange(keyspace, range(kind));
-      }
-      after.entries().forEach(entry -> put(batch, entry.id(), entry));
-    } else {
+    if (keyspace.contains(HEADER)) {
       changes.forEach(change -> put(batch, change.id(), change.after()));
-    }
-    putHeader(batch, lastId);
-  }
-
-  void putHeader(WriteBatch batch, int lastId) {
-    if (!keyspace.contains(HEADER)) {
+      putHeader(batch, lastId);
+    } else {
+      putAll(batch, after, lastId);
       putUpgrades(batch, UPGRADE_STEPS);
       putZone(batch, Zone.ofJvm());
     }
+  }
+
+  /// Writes all entries of a catalog, and its header.
+  public void putAll(WriteBatch batch, Catalog catalog, int lastId) {
+    catalog.entries().forEach(entry -> put(batch, entry.id(), entry));
+    putHeader(batch, lastId);
+  }
+
+  private void putHeader(WriteBatch batch, int lastId) {
     batch.put(keyspace, HEADER, ByteBuffer.allocate(8).putInt(FORMAT).putInt(lastId).array());
   }
 

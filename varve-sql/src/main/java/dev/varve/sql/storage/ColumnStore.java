@@ -43,6 +43,11 @@ final class ColumnStore implements SegmentHost {
     merges.request(view, last, last);
   }
 
+  @Override
+  public byte[] convert(byte[] header) {
+    return tables.older.segment(header);
+  }
+
   void close() {
     merges.close();
     cache.release(Long.MAX_VALUE);

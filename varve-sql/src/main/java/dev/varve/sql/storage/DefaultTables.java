@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -61,10 +60,13 @@ public final class DefaultTables {
 
     @Override
     public List<KeyRange> get() {
+      Optional<CatalogRecords> catalog =
+          Optional.ofNullable(store.get()).flatMap(CatalogRecords::of);
+      if (catalog.isPresent() && catalog.get().readFormat() != CatalogRecords.FORMAT) {
+        return List.of(); // Nothing moves before the upgrade.
+      }
       SortedSet<Integer> ends = new TreeSet<>(Set.of(PieceReference.END_OF_SPACES));
-      Optional.ofNullable(store.get())
-          .flatMap(open -> open.findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME))
-          .ifPresent(catalog -> addColumnar(catalog, ends));
+      catalog.ifPresent(records -> addColumnar(records.keyspace(), ends));
       List<KeyRange> ranges = new ArrayList<>();
       int first = 0;
       for (int end : ends) {
@@ -80,12 +82,11 @@ public final class DefaultTables {
       // Uploads come first, because a commit replaces them with the table.
       ids.addAll(SegmentUploads.columnarSpaces(catalog));
       CatalogRecords records = new CatalogRecords(catalog);
-      int latest = records.readHeader();
+      int latest = records.readLastId();
       long count = catalog.count();
       if (latest != lastId || count != entries) {
         columnar.clear();
-        for (Entry entry :
-            records.readCatalog(new AtomicInteger(latest)::incrementAndGet).entries()) {
+        for (Entry entry : records.readCatalog().entries()) {
           if (entry.definition() instanceof Table table && table.space().columnar()) {
             columnar.add(table.space().id());
           }

@@ -179,7 +179,6 @@ public record LargeObjectPages(StatementContext context, int database) implement
   @Override
   public @Nullable Header lock(long oid) {
     transaction().requireWritable();
-    transaction().store.gate.checkSchemaChange();
     byte[] key = headerKey(oid);
     WriteSet.Node node = lockKey(key);
     if (!Arrays.equals(node.set.latest(node), get(key))) {
@@ -203,12 +202,11 @@ public record LargeObjectPages(StatementContext context, int database) implement
   private void store(Header header) {
     put(
         headerKey(header.oid()),
-        TaggedRecord.encode(
-            out ->
-                out.number(1, header.size())
-                    .record(2, header.grants(), (o, grants) -> grants.write(o))
-                    .text(3, header.comment())
-                    .number(4, header.version() + 1)));
+        TaggedRecord.encode(out ->
+            out.number(1, header.size())
+                .record(2, header.grants(), (o, grants) -> grants.write(o))
+                .text(3, header.comment())
+                .number(4, header.version() + 1)));
   }
 
   @Override

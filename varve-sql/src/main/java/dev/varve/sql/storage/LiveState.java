@@ -89,9 +89,8 @@ public record LiveState(StatementContext context) implements SessionAccess {
     for (Entry entry : context.latestSchema().catalog().entries()) {
       if (entry.definition() instanceof Table table) {
         Optional.ofNullable(store().find(table.space()))
-            .ifPresent(
-                state ->
-                    state.tableLock.claims().forEach(claim -> locks.add(new Lock(table, claim))));
+            .ifPresent(state ->
+                state.tableLock.claims().forEach(claim -> locks.add(new Lock(table, claim))));
       }
     }
     return locks;
@@ -121,7 +120,6 @@ public record LiveState(StatementContext context) implements SessionAccess {
     if (key == null) {
       return store().ids.ofCatalog(context.schema().catalog()) & 0xFFFF_FFFFL;
     }
-    store().gate.checkVersion4("xmin");
     byte[] row =
         context.rechecking
             ? context.transaction.state(table.space()).committed(key)

@@ -3,7 +3,6 @@ package dev.varve.sql.storage;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
-import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -146,13 +145,12 @@ public final class OpenTables {
 
   /// Notes which time series a commit changes in a way that roll-ups show.
   void noteRollUpChanges(long commit) {
-    seriesChanges.forEach(
-        (space, changes) -> {
-          SpaceState state = transaction.store.find(space);
-          if (state != null && state.lastCommit == commit && !changes.keepsRollUps) {
-            state.lastRollUpChange = commit;
-          }
-        });
+    seriesChanges.forEach((space, changes) -> {
+      SpaceState state = transaction.store.find(space);
+      if (state != null && state.lastCommit == commit && !changes.keepsRollUps) {
+        state.lastRollUpChange = commit;
+      }
+    });
   }
 
   /// Keeps other writers out of the tables that were used after a statement.
@@ -166,11 +164,6 @@ public final class OpenTables {
 
   Collection<TableRows> all() {
     return tables.values();
-  }
-
-  /// Returns whether one of the tables is not spread by slot.
-  public boolean anyLocal() {
-    return tables.values().stream().anyMatch(rows -> Distribution.of(rows.table) == null);
   }
 
   AppendedRows appending(WriteSet writes, int band, boolean series) {

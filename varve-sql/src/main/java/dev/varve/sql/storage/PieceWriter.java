@@ -126,7 +126,6 @@ public final class PieceWriter {
             ? store.storage.isLocal() && !PieceReader.isKey(table, column)
             : !table.space().columnar()
                 && store.tuning.reaches(Threshold.SEPARATE_BYTES, length)
-                && store.storage.hasVersion4()
                 && !PieceReader.isConstrained(table, column);
     return apart && length <= SqlType.VALUE_BYTES_MAX ? bytes : null;
   }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// without its session. [PreparedReplay] reads it, and `docs/format/sql-prepared.md` describes it.
 final class PreparedImage {
   static final int CREATED = 1;
-  static final int ENTRY = 2;
+  static final int OLDER_ENTRY = 2;
   static final int SEQUENCE = 3;
   static final int SET = 4;
   static final int LOCK = 5;
@@ -38,6 +38,7 @@ final class PreparedImage {
   static final int READ = 10;
   static final int ADVISORY = 11;
   static final int PIECE = 12;
+  static final int ENTRY = 13;
 
   private static final int CHUNK_BYTES = 48 << 10;
 
@@ -70,11 +71,10 @@ final class PreparedImage {
     transaction
         .tables
         .seriesChanges()
-        .forEach(
-            (space, changes) -> {
-              times(space, false, changes.written);
-              times(space, true, changes.removed);
-            });
+        .forEach((space, changes) -> {
+          times(space, false, changes.written);
+          times(space, true, changes.removed);
+        });
     if (transaction.reads != null) {
       transaction.reads.forEach(
           (space, range) -> start(READ, space).bytes(range.from()).bytes(range.to()));

@@ -43,6 +43,7 @@ final class PreparedReplay {
   private final List<Position> sequences = new ArrayList<>();
   private final List<Integer> tables = new ArrayList<>();
   private Catalog catalog;
+  private EntryCodec.Decoder decoder = EntryCodec::decode;
 
   /// The set of the keys that follow, or null if they are left out.
   private @Nullable WriteSet set;
@@ -65,6 +66,10 @@ final class PreparedReplay {
         case PreparedImage.CREATED ->
             created.add(holds ? space(in) : transaction.create(space(in)));
         case PreparedImage.ENTRY -> entries.put(in.integer(), in.optionalBytes());
+        case PreparedImage.OLDER_ENTRY -> {
+          decoder = store.older::entry;
+          entries.put(in.integer(), in.optionalBytes());
+        }
         case PreparedImage.SEQUENCE ->
             sequences.add(new Position(space(in), in.integer(), in.number(), in.flag()));
         case PreparedImage.SET -> openSet(in);
@@ -207,7 +212,7 @@ final class PreparedReplay {
     if (entries.containsKey(id)) {
       byte[] bytes = entries.remove(id);
       Entry entry =
-          bytes == null ? null : EntryCodec.decode(bytes, oid -> UserTypes.find(oid, this::entry));
+          bytes == null ? null : decoder.decode(bytes, oid -> UserTypes.find(oid, this::entry));
       catalog = catalog.with(id, entry);
     }
     return catalog.find(id);

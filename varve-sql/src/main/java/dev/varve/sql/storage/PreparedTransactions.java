@@ -131,7 +131,6 @@ public final class PreparedTransactions {
     try (transaction) {
       transaction.requireOpen();
       store.requireLeader("prepared transactions");
-      store.gate.checkFeature("prepared transactions");
       transaction.participants.forEach(Participant::prepare);
       Interrupts session = transaction.interrupts;
       Header header =

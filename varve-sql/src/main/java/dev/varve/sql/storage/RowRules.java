@@ -6,7 +6,6 @@ import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.IndexRules;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
@@ -82,7 +81,10 @@ public final class RowRules {
   final int[] separable;
 
   final Table table;
-  private final boolean outdated;
+  
+/// A unique index that cannot find its keys until it is rebuilt, if there is one.
+private final @Nullable Index uncheckable;
+
 
   /// The position of the time if the table has a TTL, or -1.
   public final int expiringColumn;
@@ -114,7 +116,11 @@ public final class RowRules {
             : -1;
     retains =
         table.series() != null && table.series().hasRetention() && table.series().rollUp() == null;
-    outdated = table.indexes().stream().anyMatch(Index::isOutdated);
+    uncheckable =
+        table.indexes().stream()
+            .filter(index -> index.isOutdated() && index.unique() && index.hasPositions(table))
+            .findFirst()
+            .orElse(null);
     columns = table.columns().toArray(Column[]::new);
     partitionKeys =
         table.isPartitioned() || table.bound() != null
@@ -219,8 +225,13 @@ public final class RowRules {
       @Nullable Consumer<@Nullable Object[]> guard) {
     Purpose purpose = old == null ? Purpose.INSERT : Purpose.UPDATE;
     noteZone(context);
-    if (outdated) {
-      IndexRules.requireUsableKeys(table);
+    if (uncheckable != null) {
+      throw new SqlException(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "index "
+                  + Names.quote(uncheckable.name())
+                  + " must be rebuilt before its table takes new rows")
+          .withHint("Delete any duplicates, and run REINDEX.");
     }
     boolean hasNull = supply(context, rows, row, purpose);
     for (int i = 0; i < generated.length; i++) {
@@ -234,7 +245,6 @@ public final class RowRules {
     if (guard != null) {
       guard.accept(row);
     }
-    context.transaction.store.gate.checkRow(row);
     if (hasNull) {
       checkNulls(context, row, purpose);
     }
@@ -333,7 +343,6 @@ public final class RowRules {
       for (int i : computed) {
         generate(context, row, i);
       }
-      context.transaction.store.gate.checkRow(row);
       checkNulls(context, row, Purpose.REWRITE);
       for (int i : due) {
         if (violates(context, i, row)) {

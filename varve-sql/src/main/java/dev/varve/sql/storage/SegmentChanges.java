@@ -69,7 +69,7 @@ final class SegmentChanges {
 
   /// Deletes a segment's header. This must precede the addition of one with the same last row.
   void removeHeader(Segment segment) {
-    delete(segment.last.bytes(view.segmentPrefix), segment.header.bytes.length);
+    delete(segment.last.bytes(view.segmentPrefix), segment.stored.length);
   }
 
   /// Deletes the rest of a segment, except for the large values of those that were added.

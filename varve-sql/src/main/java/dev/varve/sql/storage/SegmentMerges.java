@@ -67,7 +67,7 @@ final class SegmentMerges {
 
   /// Asks for a look at the segments of some rows, after the running commit.
   synchronized void request(SeriesView view, SeriesKey from, SeriesKey to) {
-    if (closed || store.isReadOnly() || !store.gate.isOpen()) {
+    if (closed || store.isReadOnly()) {
       return;
     }
     requests.merge(new Band(view.space, view.band), new Request(from, to), Request::with);
@@ -243,7 +243,7 @@ final class SegmentMerges {
       for (Segment segment : run.segments) {
         if (!headers.isValid()
             || !SeriesKey.of(headers.borrowKey()).equals(segment.last)
-            || headers.borrowValue().compareTo(segment.header.bytes) != 0) {
+            || headers.borrowValue().compareTo(segment.stored) != 0) {
           return null;
         }
         headers.next();

@@ -93,11 +93,7 @@ final class SegmentUploads {
                 catalog,
                 key(space, WHOLE_SPACE),
                 new byte[] {FORMAT, (byte) space.engine().code()});
-    synchronized (store) {
-      // A leader of an earlier release would not delete the entries, so it must not reuse their id.
-      new CatalogRecords(catalog).putHeader(batch, store.reserveIds(0));
-      commit(batch);
-    }
+    commit(batch);
   }
 
   private void commit(WriteBatch batch) {

@@ -10,7 +10,6 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
-import dev.varve.sql.storage.column.ReleasedSegmentWriter;
 import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SegmentLimits;
@@ -299,20 +298,15 @@ final class SeriesCommit {
     }
     try (SeriesEntries rows =
         new SeriesEntries(view, span, false).overlay(writes.scan(span, false, Integer.MAX_VALUE))) {
-      if (store.gate.isOpen()) {
-        SegmentChanges.rewrite(
-            store,
-            table,
-            view,
-            rows,
-            encoded -> {
-              changes.add(encoded);
-              mayMerge(encoded.last(), encoded.last());
-            });
-      } else {
-        ReleasedSegmentWriter.rewrite(
-            table, rows, (last, bytes) -> changes.put(last.bytes(view.segmentPrefix), bytes));
-      }
+      SegmentChanges.rewrite(
+          store,
+          table,
+          view,
+          rows,
+          encoded -> {
+            changes.add(encoded);
+            mayMerge(encoded.last(), encoded.last());
+          });
     }
     if (segment != null) {
       changes.removeOutside(segment);

@@ -67,9 +67,7 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   public boolean mayFill(Space space) {
     return transaction.created(space)
         && !space.engine().isResident()
-        && store.storage.role() != ShardRole.DATA_SHARD
-        && !keepsOthersWaiting()
-        && !new CatalogRecords(store.catalog().keyspace).isReleased();
+        && store.storage.role() != ShardRole.DATA_SHARD;
   }
 
   @Override
@@ -80,15 +78,6 @@ record SinkHost(SqlTransaction transaction, SqlStore store) implements BulkSink.
   @Override
   public void keepFilled(WriteBatch batch, Space space) {
     store.columns.uploads.adopt(batch, space, SegmentUploads.WHOLE_SPACE);
-  }
-
-  @Override
-  public boolean keepsOthersWaiting() {
-    Participant shards = transaction.participant(Participant.Role.SHARDS);
-    // From the cluster version that adopts runs, a transaction is sealed before its shards vote.
-    return !store.storage.adoptsRuns()
-        && (store.storage.role() == ShardRole.DATA_SHARD
-            || (shards != null && shards.hasChanges()));
   }
 
   @Override

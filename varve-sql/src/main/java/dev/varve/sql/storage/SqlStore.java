@@ -56,6 +56,7 @@ public final class SqlStore {
   public final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   public final Storage storage;
   public final Tuning tuning;
+  final OlderFormats older;
   volatile Supplier<Routines> routines =
       () -> {
         throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");
@@ -102,7 +103,6 @@ public final class SqlStore {
   /// Null unless this is a follower's copy.
   final @Nullable FollowedLog followed;
 
-  public final UpgradeGate gate;
   public final StagedCommits staged;
   public final ColumnStore columns;
   final BorrowedSpaces borrowed = new BorrowedSpaces(this);
@@ -121,8 +121,10 @@ public final class SqlStore {
   private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
-  public SqlStore(Storage storage, Function<Schema, RowRules.Compiler> compiler) {
+  public SqlStore(
+      Storage storage, OlderFormats older, Function<Schema, RowRules.Compiler> compiler) {
     this.storage = storage;
+    this.older = older;
     clock = storage.clock();
     tuning = storage.tuning();
     unsynced = new UnsyncedCommits(tuning);
@@ -135,7 +137,6 @@ public final class SqlStore {
     channels = new Channels(storage.store().options().memory().bytes());
     Optional<CatalogRecords> records = CatalogRecords.of(storage.store());
     records.ifPresent(catalog -> ids.startAt(catalog.readTransactionLimit()));
-    gate = new UpgradeGate(storage, records.isPresent() && !records.get().isReleased());
     if (storage.role() == ShardRole.FOLLOWER) {
       followed = new FollowedLog(this, storage::requireReadable);
       storage.follow(followed);
@@ -203,17 +204,6 @@ public final class SqlStore {
     return CatalogRecords.of(store).map(records -> records.readRole(name)).orElse(null);
   }
 
-  /// Counts the indexes of one kind in a store whose tables need not be open.
-  public static long countIndexes(Store store, String kind) {
-    return CatalogRecords.of(store).stream()
-        .map(records ->
-            records.readCatalog(new AtomicInteger(records.readHeader())::incrementAndGet))
-        .flatMap(catalog -> new Schema(catalog, SearchPath.PUBLIC).tablesOfAllDatabases().stream())
-        .flatMap(table -> table.indexes().stream())
-        .filter(index -> index.kind().equals(kind))
-        .count();
-  }
-
   /// Uses other forms of some entries without storing them. It must precede the first session.
   public synchronized void assume(List<Entry> entries) {
     Catalog catalog = schema.catalog();
@@ -224,10 +214,10 @@ public final class SqlStore {
   }
 
   void load(CatalogRecords catalog) {
-    lastId.set(catalog.readHeader());
+    lastId.set(catalog.readLastId());
     borrowed.load(catalog.keyspace());
     var _ = reserveIds(columns.uploads.recover(catalog.keyspace()));
-    schema = new Schema(catalog.readCatalog(this::nextId), SearchPath.PUBLIC);
+    schema = new Schema(older.catalog(catalog, this::nextId), SearchPath.PUBLIC);
     for (Entry entry : schema.catalog().entries()) {
       entry.definition().spaces().forEach(space -> catalog.readCounters(open(space)));
       if (entry.definition() instanceof Table table
@@ -270,11 +260,6 @@ public final class SqlStore {
     if (followed != null) {
       throw new SqlException(SqlState.READ_ONLY_SQL_TRANSACTION, feature + " need the leader");
     }
-  }
-
-  /// Returns false while an unfinished upgrade of the cluster rules out schema changes.
-  public boolean mayChangeSchema() {
-    return gate.isOpen();
   }
 
   /// Returns the memory of statements and transactions.
@@ -713,9 +698,6 @@ public final class SqlStore {
       transaction.validateReads();
     }
     transaction.tables.validateAppends();
-    if (own != null) {
-      gate.checkSchemaChange();
-    }
     Catalog merged = own == null ? null : own.catalog().onto(schema.catalog());
     List<Catalog.Change> changes =
         merged == null ? List.of() : merged.changesSince(schema.catalog());
@@ -829,11 +811,10 @@ public final class SqlStore {
     }
   }
 
-  /// Adds the limit of the transaction ids to a batch and returns it, or else 0. An older leader of
-  /// a cluster would not keep it current.
+  /// Adds the limit of the transaction ids to a batch and returns it, or else 0.
   private long putIdLimit(WriteBatch batch) {
     long limit = ids.dueLimit();
-    if (limit == 0 || !storage.hasVersion4()) {
+    if (limit == 0) {
       return 0;
     }
     new CatalogRecords(catalog().keyspace).putTransactionLimit(batch, limit);

@@ -124,7 +124,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   RowVersions.@Nullable Moves moves;
 
   private boolean hasRead;
-  private boolean importedSnapshot;
 
   /// The files of backlogs, which close with the transaction.
   private List<SpillFile> spillFiles = Lazy.list();
@@ -289,11 +288,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Returns whether the transaction has read a table of this store.
   public boolean hasRead() {
     return hasRead;
-  }
-
-  /// Returns whether the snapshot is that of another transaction.
-  public boolean hasImportedSnapshot() {
-    return importedSnapshot;
   }
 
   /// Returns the checks that wait for the end of a statement or for the commit.
@@ -569,7 +563,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   public void importSnapshot(String id) {
     ExportedSnapshots.checkImport(isStarted() || view != null, hasFixedSnapshot());
     view = store.exportedSnapshots.open(id);
-    importedSnapshot = true;
     nextStatement();
   }
 

@@ -135,7 +135,7 @@ public final class StagedCommits {
   }
 
   boolean isAvailable() {
-    return store.gate.isOpen() && !store.isReadOnly();
+    return !store.isReadOnly();
   }
 
   Keyspace keyspace() {
@@ -154,7 +154,7 @@ public final class StagedCommits {
   /// Feeds get only batches, and a backup of every commit cannot restore a run whose files are
   /// gone.
   boolean mayAdoptRuns() {
-    return store.storage.adoptsRuns() && !store.storage.store().retainsLayerHistory();
+    return !store.storage.store().retainsLayerHistory();
   }
 
   /// Returns whether files that only this store has may take the place of a batch.

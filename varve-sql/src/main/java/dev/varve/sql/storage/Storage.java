@@ -47,21 +47,6 @@ public interface Storage {
     return true;
   }
 
-  /// Returns whether every node that applies the commits reads what release 0.2.0 added.
-  default boolean isUpgraded() {
-    return true;
-  }
-
-  /// Returns whether every node that applies the commits reads what was added after release 0.2.0.
-  default boolean hasLatestVersion() {
-    return true;
-  }
-
-  /// Returns whether every node that applies the commits reads what was added after release 0.3.0.
-  default boolean hasVersion4() {
-    return hasLatestVersion();
-  }
-
   /// Returns the clocks of retention.
   default RetentionClock clock() {
     return System::currentTimeMillis;
@@ -71,11 +56,6 @@ public interface Storage {
   /// replicated and has not been restored.
   default long history() {
     return isLocal() ? store().history().id() : 0;
-  }
-
-  /// Returns whether a batch may adopt the results of [#newRun].
-  default boolean adoptsRuns() {
-    return isLocal();
   }
 
   /// Starts a sorted run that a later batch can adopt on every node.

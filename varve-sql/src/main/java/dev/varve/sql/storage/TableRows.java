@@ -184,8 +184,7 @@ public final class TableRows {
 
   /// A synced table numbers its rows without gaps, unless it is a time series.
   public boolean mayAppend() {
-    return transaction.store.gate.isOpen()
-        && !isSealed()
+    return !isSealed()
         && (watcher == null || timeColumn >= 0)
         && (table.series() == null || !table.series().deduplicates());
   }
@@ -664,8 +663,6 @@ public final class TableRows {
 
   /// Returns the transaction id that new rows store, or 0.
   public long writer() {
-    return RowCodec.namesWriters(table) && transaction.store.storage.hasVersion4()
-        ? transaction.id()
-        : 0;
+    return RowCodec.namesWriters(table) ? transaction.id() : 0;
   }
 }

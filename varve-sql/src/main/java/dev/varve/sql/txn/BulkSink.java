@@ -49,9 +49,6 @@ public final class BulkSink {
     /// Returns whether the shard would now reject a batch of runs as too large.
     boolean rejects(WriteBatch runs);
 
-    /// Returns whether other shards hold their commit locks while the commit writes the entries.
-    boolean keepsOthersWaiting();
-
     /// Returns whether nobody can read a space before the commit, so that it needs no staging.
     boolean mayFill(Space space);
 
@@ -252,8 +249,6 @@ public final class BulkSink {
         freeing(largest, entries -> entries.flush(host.scratch()));
       }
     }
-    // Nodes are staged as they come, and runs only by the commit.
-    stopped |= host.keepsOthersWaiting();
   }
 
   /// Returns the number of entries.

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /// Releases before 0.3.0 let whoever could write to a table take numbers for its serial columns.
@@ -19,13 +20,15 @@ final class SerialGrants {
   private SerialGrants() {}
 
   /// Returns the sequences that need grants, with those.
-  static List<Entry> of(Catalog catalog) {
+  ///
+  /// @param isGranted tests by its id whether a sequence is from a later release
+  static List<Entry> of(Catalog catalog, IntPredicate isGranted) {
     List<Entry> changed = new ArrayList<>();
     for (Entry entry : catalog.entries()) {
       if (entry.definition() instanceof Table table) {
         for (Column column : table.columns()) {
           Entry sequence = column.autoIncrement() ? catalog.find(column.sequenceId()) : null;
-          if (sequence != null && !sequence.isStrict() && !column.isIdentity()) {
+          if (sequence != null && !isGranted.test(sequence.id()) && !column.isIdentity()) {
             changed.add(granted(sequence, writers(entry.grants())));
           }
         }
@@ -50,6 +53,6 @@ final class SerialGrants {
     for (String role : roles) {
       grants = grants.grant(Securable.SEQUENCE, role, Set.of(Privilege.USAGE));
     }
-    return sequence.with(grants).with(Entry.Flag.STRICT_PRIVILEGES, true);
+    return sequence.with(grants);
   }
 }

@@ -10,6 +10,7 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.storage.row.IndexRange;
@@ -18,6 +19,7 @@ import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.Values;
+import dev.varve.sql.upgrade.Upgrade;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,6 +80,7 @@ class EncodingTest {
       SqlStore tables =
           new SqlStore(
               () -> store,
+              new Upgrade(() -> store, new FunctionRegistry()),
               _ ->
                   (_, _) -> {
                     throw new AssertionError();
@@ -140,10 +143,9 @@ class EncodingTest {
     boolean reverse = random.nextBoolean();
     List<Object> expected =
         stored.stream()
-            .filter(
-                v ->
-                    within(v, low, range.lowInclusive(), 1)
-                        && within(v, range.high(), range.highInclusive(), -1))
+            .filter(v ->
+                within(v, low, range.lowInclusive(), 1)
+                    && within(v, range.high(), range.highInclusive(), -1))
             .sorted(Comparator.nullsLast(Values::compare))
             .toList();
     List<Object> actual = new ArrayList<>();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.kv.Entry;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.session.Database;
@@ -17,7 +18,6 @@ import dev.varve.sql.storage.column.ByteOutput;
 import dev.varve.sql.storage.column.ColumnChunk;
 import dev.varve.sql.storage.column.IntegerList;
 import dev.varve.sql.storage.column.IntegerListWriter;
-import dev.varve.sql.storage.column.ReleasedSegmentWriter;
 import dev.varve.sql.storage.column.RowSelection;
 import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SegmentEncoder;
@@ -27,23 +27,25 @@ import dev.varve.sql.storage.column.SegmentLimits;
 import dev.varve.sql.storage.column.SegmentWriter;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.column.WordBuffer;
-import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlException;
+import dev.varve.sql.upgrade.Upgrade;
 import dev.varve.testing.Samples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Segments return every bit that they were given, and reject corrupt bytes.
 class SegmentFormatTest {
@@ -130,7 +132,7 @@ class SegmentFormatTest {
   }
 
   @Test
-  void a_corrupt_segment_of_either_format_yields_values_or_an_error() {
+  void a_corrupt_segment_of_either_format_yields_values_or_an_error() throws IOException {
     try (Database database = Database.inMemory();
         Session session = database.session()) {
       run(
@@ -141,25 +143,14 @@ class SegmentFormatTest {
       Table table = session.schema().table("t");
       Entry stored = rows(database).entries(KeyRange.prefix(new byte[] {1, 3}), 1).getFirst();
       Segment valid = new Segment(SeriesKey.of(stored.key()), stored.value(), new Missing());
-      List<byte[]> formats = new ArrayList<>(List.of(stored.value()));
-      List<byte[]> keys = new ArrayList<>();
-      for (int row = 0; row < valid.rows; row++) {
-        keys.add(valid.key(row).bytes(new byte[0]));
-      }
-      ReleasedSegmentWriter.rewrite(
-          table,
-          new Entries.Listed(keys, key -> valid.row(valid.find(SeriesKey.of(key)))),
-          (_, bytes) -> formats.add(bytes));
-      Segment released = new Segment(valid.last, formats.getLast(), new Missing());
-      for (int row = 0; row < valid.rows; row++) {
-        assertArrayEquals(valid.row(row), released.row(row));
-      }
+      List<byte[]> formats = List.of(stored.value(), firstFormat());
       Random random = new Random(2);
       int rejected = 0;
       for (int round = 0; round < Samples.size(2000, 300_000); round++) {
         byte[] bytes = formats.get(round % 2).clone();
         for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
-          bytes[random.nextInt(random.nextBoolean() ? 60 : bytes.length)] = (byte) random.nextInt();
+          bytes[random.nextInt(random.nextBoolean() ? Math.min(60, bytes.length) : bytes.length)] =
+              (byte) random.nextInt();
         }
         try {
           int length = round % 9 == 0 ? random.nextInt(bytes.length) : bytes.length;
@@ -173,7 +164,21 @@ class SegmentFormatTest {
     }
   }
 
+  /// Returns the segment in the example of format 1.
+  private static byte[] firstFormat() throws IOException {
+    return Stream.of(example("sql-space-time.md").substring(3).split("key", -1))
+        .filter(entry -> entry.startsWith("0103"))
+        .map(entry -> HexFormat.of().parseHex(entry.split("value", -1)[1]))
+        .findFirst()
+        .orElseThrow();
+  }
+
   private static final class Missing implements Segment.Source {
+    @Override
+    public byte[] convert(byte[] header) {
+      return new Upgrade(null, null).segment(header);
+    }
+
     @Override
     public ColumnChunk chunk(SegmentHeader header, int part) {
       throw ByteInput.corrupt();
@@ -218,8 +223,19 @@ class SegmentFormatTest {
     }
   }
 
-  @Test
-  void the_released_example_is_read_and_rewritten() throws IOException {
+  private static void upgradeSegments(Database database) {
+    WriteBatch batch = new WriteBatch();
+    CatalogRecords.of(database.store()).orElseThrow().putUpgrades(batch, 2);
+    database.store().write(batch);
+    Upgrade upgrade = new Upgrade(database::store, database.functions());
+    SqlStore tables = new SqlStore(database::store, upgrade, _ -> null);
+    upgrade.runSteps(tables);
+    tables.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void the_example_of_format_1_is_read_and_rewritten(boolean upgraded) throws IOException {
     try (Database database = Database.inMemory();
         Session session = database.session()) {
       run(session, "CREATE TABLE t (ts TIMESTAMP, n INT) TIMESERIES(ts)");
@@ -231,6 +247,13 @@ class SegmentFormatTest {
       }
       assertEquals("257,1801", run(session, "SELECT count(*), sum(n) FROM t"));
       assertEquals(List.of(), database.verify().problems());
+      if (upgraded) {
+        upgradeSegments(database);
+        assertEquals(
+            2, rows(database).entries(KeyRange.prefix(new byte[] {1, 3}), 1).getFirst().value()[0]);
+        assertEquals("257,1801", run(session, "SELECT count(*), sum(n) FROM t"));
+        assertEquals(List.of(), database.verify().problems());
+      }
       run(session, "UPDATE t SET n = 0 WHERE ts <= timestamp_secs(100)");
       assertEquals("257,1101", run(session, "SELECT count(*), sum(n) FROM t"));
       assertEquals(List.of(), database.verify().problems());

@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.Store;
+import dev.varve.sql.catalog.DatabaseSettings;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.setting.Settings;
@@ -89,6 +93,46 @@ class TimeZoneTest {
     assertZones("UTC", "UTC", "UTC");
     opened(session -> run(session, "ALTER DATABASE varve SET TIME ZONE 'Europe/Berlin'"));
     assertZones("Europe/Berlin", "Europe/Berlin", "Asia/Tokyo");
+  }
+
+  @Test
+  void the_flag_for_utc_of_catalog_format_2_becomes_settings_that_a_copy_keeps() {
+    opened(session -> run(session, "ALTER DATABASE varve SET lock_timeout = '3s'"));
+    Keyspace catalog = store.findLayerKeyspace(Storage.LAYER, CatalogRecords.NAME).orElseThrow();
+    catalog.put(new byte[] {'h'}, ByteBuffer.allocate(8).putInt(2).putInt(7).array());
+    catalog.put(
+        ByteBuffer.allocate(5).put((byte) 'e').putInt(DatabaseSettings.ID).array(),
+        TaggedRecord.encode(out ->
+            out.text(1, "DATABASE")
+                .record(
+                    2,
+                    true,
+                    (database, utc) ->
+                        database
+                            .record(
+                                1,
+                                "3s",
+                                (setting, value) -> setting.text(1, "lock_timeout").text(2, value))
+                            .flag(2, utc)
+                            .text(5, "dropped"))
+                .number(3, Namespace.ROOT)));
+    assertZones("UTC", "UTC", "UTC");
+    opened(session -> {
+      assertEquals("3s", run(session, "SHOW lock_timeout"));
+      run(session, "CREATE DATABASE copy TEMPLATE varve");
+      assertEquals(
+          "2",
+          run(
+              session,
+              "SELECT count(*) FROM pg_db_role_setting WHERE setconfig @>"
+                  + " '{TimeZone=UTC,varve.enforce_timezone=on}'"));
+      run(session, "ALTER DATABASE varve RESET timezone");
+      assertEquals(
+          "1",
+          run(
+              session,
+              "SELECT count(*) FROM pg_db_role_setting WHERE setconfig::text LIKE '%enforce%'"));
+    });
   }
 
   @Test

@@ -31,11 +31,10 @@ final class SerialGrantsTest {
       Catalog catalog = session.schema().catalog();
       Entry old =
           catalog.entries().stream().filter(e -> e.name().equals("old_id_seq")).findAny().get();
-      catalog = catalog.with(old.id(), old.with(Entry.Flag.STRICT_PRIVILEGES, false));
-      List<Entry> changed = SerialGrants.of(catalog);
+      List<Entry> changed = SerialGrants.of(catalog, id -> id != old.id());
       assertEquals(List.of("old_id_seq"), changed.stream().map(Entry::name).toList());
       assertEquals(Set.of("writer", "clerk"), changed.getFirst().grants().roles());
-      assertEquals(List.of(), SerialGrants.of(catalog.with(old.id(), changed.getFirst())));
+      assertEquals(List.of(), SerialGrants.of(catalog, _ -> true));
     }
   }
 }

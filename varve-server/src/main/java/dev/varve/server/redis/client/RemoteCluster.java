@@ -68,11 +68,7 @@ public final class RemoteCluster implements AutoCloseable {
 
   /// See [Cluster#transferLeadership].
   public void transferLeadership(String node, int shard) {
-    if (shard == 0) {
-      requests.call("CLUSTER", "TRANSFER", node); // Release 0.1.1 takes no shard.
-    } else {
-      requests.call("CLUSTER", "TRANSFER", node, shard);
-    }
+    requests.call("CLUSTER", "TRANSFER", node, shard);
   }
 
   /// See [Cluster#rotateClusterKey].

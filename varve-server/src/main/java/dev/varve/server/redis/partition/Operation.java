@@ -26,7 +26,7 @@ public record Operation(Kind kind, int database, Args args, boolean vital) {
     /// Empties the database.
     FLUSH,
 
-    /// A data command without keyspace events. Needs cluster version 2, as does the next.
+    /// A data command without keyspace events.
     QUIET_COMMAND,
 
     /// Reports a keyspace event: the key, the letter of its class, and its name.

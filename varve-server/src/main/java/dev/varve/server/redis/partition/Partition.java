@@ -358,11 +358,6 @@ public final class Partition {
         shard);
   }
 
-  /// See [dev.varve.server.cluster.Sharding#isUpgraded].
-  public boolean isUpgraded() {
-    return host.sharding().isUpgraded();
-  }
-
   /// Does the periodic work.
   public void tick() {
     load.tick();

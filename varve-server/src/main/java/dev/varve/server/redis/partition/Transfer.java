@@ -77,7 +77,7 @@ public final class Transfer {
       case RECEIVE -> start(asked.as(Ownership.Role.RECEIVING));
       case ABANDON -> start(asked);
       case READ_PAGE -> {
-        int bytes = in.hasMore() ? Math.min(in.integer(), sizes.pageBytes) : SMALL_PAGE_BYTES;
+        int bytes = Math.min(in.integer(), sizes.pageBytes);
         byte[] page = requireCopy().page(bytes, PAGE_ENTRIES_MAX);
         boolean current = requireCopy().isCurrent();
         out.bytes(page)
@@ -106,8 +106,7 @@ public final class Transfer {
       case SWITCH -> switchOwner(move);
       case PURGE -> {
         require(owned(asked) == 0, "the slots to purge are in use");
-        out.integer(
-            SlotCopy.purge(databases, asked.first(), asked.last(), in.hasMore() && in.flag()));
+        out.integer(SlotCopy.purge(databases, asked.first(), asked.last(), in.flag()));
       }
       default -> throw new IllegalArgumentException("not part of a migration: " + kind);
     }

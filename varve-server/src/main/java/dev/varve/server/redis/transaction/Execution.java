@@ -249,11 +249,10 @@ final class Execution {
         Request.await(scratch.dryRun(operations, script.resp3()).orTimeout(1, TimeUnit.MINUTES));
     results.addAll(rehearsal.results());
     // The shards report the command's own events, not those of copying its result.
-    boolean upgraded = scratch.isUpgraded();
     after.stream()
         .filter(copy -> !copy.sameAs(requireNonNull(before.get(copy.key))))
-        .forEach(copy -> add(copy.key.key(), upgraded ? quiet(copy.restore()) : copy.restore()));
-    for (KeyEvent event : upgraded ? rehearsal.events() : List.<KeyEvent>of()) {
+        .forEach(copy -> add(copy.key.key(), quiet(copy.restore())));
+    for (KeyEvent event : rehearsal.events()) {
       DatabaseKey key = event.key();
       add(
           key.key(),

@@ -143,9 +143,9 @@ public record WholeShards(Coordinator coordinator) {
 
   private <T> T pin(Attempt transaction, boolean keep, Function<Cut, T> whileLocked) {
     transaction.flush();
-    // No SQL commits in a cluster that cannot write, and none is distributed before the upgrade.
+    // No SQL commits in a cluster that cannot write.
     T result =
-        sharding().isUpgraded() && sharding().writeRefusal() == null
+        sharding().writeRefusal() == null
             ? ShardCoordinator.betweenCommits(
                 message -> transaction.await(Request.sendSql(sharding(), 0, message)),
                 () -> whileLocked.apply(pinLocked(transaction, keep)))

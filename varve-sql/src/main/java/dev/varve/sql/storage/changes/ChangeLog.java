@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class ChangeLog implements SlotSource {
-  /// The texts of all positions from here on have one length, for the nodes of release 0.3.0, which
-  /// compare them as text.
+  /// The position of the first entry. Stored slots and entries count from it.
   private static final long FIRST_POSITION = 0x1000_1000_0000L;
 
   public final Slots slots = new Slots(this);

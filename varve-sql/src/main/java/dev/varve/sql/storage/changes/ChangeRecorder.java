@@ -131,8 +131,7 @@ public final class ChangeRecorder {
     BitSet found = null;
     for (int i = 0; i < row.length; i++) {
       if ((published.identity.isFull() || !published.identity.includes(i))
-          && isLongAndSame(old, row, i)
-          && context.transaction().store().storage.hasVersion4()) {
+          && isLongAndSame(old, row, i)) {
         found = found == null ? new BitSet() : found;
         found.set(i);
       }

@@ -180,7 +180,6 @@ public final class Slots {
     if (plugin.equals(TestDecoding.NAME)) {
       TestDecoding.requireComplete(log.store.schema().catalog(), session.activity().database());
     }
-    log.store.gate.checkFeature("replication slots");
     var _ = log.identifier();
     Slot slot =
         new Slot(

@@ -22,7 +22,8 @@ public final class ByteInput {
     this(bytes, 0, bytes.length - Long.BYTES);
   }
 
-  static void require(boolean valid) {
+  /// Throws [#corrupt] unless a condition holds.
+  public static void require(boolean valid) {
     if (!valid) {
       throw corrupt();
     }

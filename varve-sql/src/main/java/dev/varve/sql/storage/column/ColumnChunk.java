@@ -37,7 +37,7 @@ public final class ColumnChunk {
   };
 
   /// Deflate shrinks nothing by more than this factor.
-  static final int INFLATION_MAX = 1032;
+  public static final int INFLATION_MAX = 1032;
 
   /// A value that is stored in an entry of its own. The dictionary holds this reference.
   public record LargeValue(long segment, int part, int length) {
@@ -102,15 +102,6 @@ public final class ColumnChunk {
 
   private volatile long @Nullable [] nullBits;
 
-  ColumnChunk(int kind, @Nullable IntegerList nulls, IntegerList values, Words words) {
-    this.kind = kind;
-    this.nulls = nulls;
-    this.values = values;
-    this.words = words;
-    divisors = null;
-    corrections = null;
-  }
-
   ColumnChunk(int kind, ByteInput in, int rows) {
     this.kind = kind;
     int flags = in.get();
@@ -169,7 +160,13 @@ public final class ColumnChunk {
     return new Words(bytes, offsets, large, (int) longest);
   }
 
-  static byte[] inflate(byte[] bytes, int start, int stored, int length) {
+  /// Returns one of the powers by which the digits of doubles are divided.
+  public static double powerOfTen(int scale) {
+    return POWERS[scale];
+  }
+
+  /// Decompresses `stored` bytes to `length` bytes.
+  public static byte[] inflate(byte[] bytes, int start, int stored, int length) {
     byte[] plain = new byte[length];
     try (Inflater inflater = new Inflater()) {
       inflater.setInput(bytes, start, stored);

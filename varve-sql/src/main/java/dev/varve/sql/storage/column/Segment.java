@@ -5,6 +5,7 @@ import static dev.varve.sql.storage.column.SegmentHeader.IDS;
 import static dev.varve.sql.storage.column.SegmentHeader.TIMES;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.storage.column.ColumnChunk.LargeValue;
 import dev.varve.sql.storage.column.SegmentHeader.Part;
@@ -32,6 +33,9 @@ public final class Segment implements SortedRows, WholeSegment {
     ColumnChunk chunk(SegmentHeader header, int part);
 
     byte[] largeValue(LargeValue value);
+
+    /// Returns a header of another format in today's, or throws.
+    byte[] convert(byte[] header);
   }
 
   /// A search first tries this many rows from [#following] on, whose keys are mostly decoded.
@@ -40,6 +44,10 @@ public final class Segment implements SortedRows, WholeSegment {
   public final SeriesKey last;
   public final int rows;
   public final SegmentHeader header;
+
+  /// The header as the store has it.
+  public final byte[] stored;
+
   private final Source source;
   private final @Nullable ColumnReader[] readers;
   private @Nullable RowCodec codec;
@@ -50,7 +58,10 @@ public final class Segment implements SortedRows, WholeSegment {
   public Segment(SeriesKey last, byte[] bytes, Source source) {
     this.last = last;
     this.source = source;
-    header = new SegmentHeader(bytes);
+    stored = bytes;
+    header =
+        new SegmentHeader(
+            SegmentHeader.isCurrent(new ByteSlice().wrap(bytes)) ? bytes : source.convert(bytes));
     rows = header.rows;
     readers = new ColumnReader[header.parts.length];
   }
@@ -66,7 +77,7 @@ public final class Segment implements SortedRows, WholeSegment {
 
   /// Returns the size of the segment's keys and values, apart from the header's key.
   public long storedBytes() {
-    return header.bytes.length + header.outsideBytes;
+    return stored.length + header.outsideBytes;
   }
 
   /// Estimates the memory of the columns that have been read. The cache may share some of it.
@@ -79,7 +90,7 @@ public final class Segment implements SortedRows, WholeSegment {
   }
 
   public SeriesKey first() {
-    return header.first != null ? header.first : key(0);
+    return header.first;
   }
 
   @Override
@@ -131,9 +142,6 @@ public final class Segment implements SortedRows, WholeSegment {
 
   private ColumnChunk chunk(int index) {
     Part part = header.parts[index];
-    if (header.first == null) {
-      return ReleasedSegment.chunk(header, index);
-    }
     return part.offset() < 0
         ? source.chunk(header, index)
         : new ColumnChunk(
@@ -183,17 +191,16 @@ public final class Segment implements SortedRows, WholeSegment {
       return null;
     }
     Part part = header.parts[FIRST_SLOT + column.slot()];
-    part = part.kind() == ColumnChunk.TIME && header.first != null ? header.parts[TIMES] : part;
+    part = part.kind() == ColumnChunk.TIME ? header.parts[TIMES] : part;
     return part.kind() == ColumnChunk.LONGS || part.kind() == ColumnChunk.DOUBLES
         ? ColumnReader.box(column.type(), upper ? part.max() : part.min())
         : null;
   }
 
-  /// Only the current format promises that some row has each end of a zone map. A NaN with its sign
-  /// bit set would be at the wrong end.
+  /// A NaN with its sign bit set would be at the wrong end of the zone map.
   @Override
   public @Nullable Object extreme(Column column, boolean greatest) {
-    return header.first == null || (limit(column, false) instanceof Double least && least.isNaN())
+    return limit(column, false) instanceof Double least && least.isNaN()
         ? null
         : limit(column, greatest);
   }

@@ -2,6 +2,7 @@ package dev.varve.sql.storage.column;
 
 import static dev.varve.sql.storage.column.ColumnChunk.POWERS;
 import static dev.varve.sql.storage.column.IntegerList.BLOCK;
+import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.catalog.TimeSeries;
 import dev.varve.sql.storage.column.ColumnChunk.LargeValue;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
 
 /// Compresses the rows of a [SegmentWriter], which it leaves unchanged.
 public final class SegmentEncoder {
@@ -47,7 +49,10 @@ public final class SegmentEncoder {
   private static final int HEADER_BYTES = 32 << 10;
 
   private final SegmentWriter source;
-  private final SeriesView view;
+
+  /// Null if the header holds all chunks.
+  private final @Nullable SeriesView view;
+
   private final long number;
   private final Set<LargeValue> owned;
   private final int rows;
@@ -62,7 +67,7 @@ public final class SegmentEncoder {
   private int nextLargePart;
 
   private SegmentEncoder(
-      SegmentWriter source, SeriesView view, long number, Set<LargeValue> owned) {
+      SegmentWriter source, @Nullable SeriesView view, long number, Set<LargeValue> owned) {
     this.source = source;
     this.view = view;
     this.number = number;
@@ -86,6 +91,15 @@ public final class SegmentEncoder {
   public static Encoded encode(
       SegmentWriter source, SeriesView view, long number, Set<LargeValue> owned) {
     return new SegmentEncoder(source, view, number, owned).encode();
+  }
+
+  /// Encodes rows [without large values][SegmentWriter#withoutLargeValues] as a header alone.
+  public static byte[] encodeWhole(SegmentWriter source) {
+    return new SegmentEncoder(source, null, 0, Set.of()).encode().header();
+  }
+
+  private SeriesView view() {
+    return requireNonNull(view);
   }
 
   private Encoded encode() {
@@ -216,12 +230,26 @@ public final class SegmentEncoder {
     for (int block = 0; block < scales.length; block++) {
       int from = block * BLOCK;
       int to = Math.min(from + BLOCK, rows);
-      scales[block] = PackedDoubles.scale(bits, from, to);
+      scales[block] = scale(bits, from, to);
       split(bits, from, to, POWERS[(int) scales[block]], corrections);
     }
     lists.write(scratch, rows);
     lists.write(scales, scales.length);
     lists.write(corrections, rows);
+  }
+
+  /// Returns the number of decimal places that the values have, ignoring rounding errors.
+  private static int scale(long[] bits, int from, int to) {
+    int scale = 0;
+    for (int i = from; i < to && scale < POWERS.length - 1; ) {
+      double scaled = Double.longBitsToDouble(bits[i]) * POWERS[scale];
+      if (Math.abs(scaled - Math.rint(scaled)) > 1e-15 * Math.abs(scaled)) {
+        scale++;
+      } else {
+        i++;
+      }
+    }
+    return scale;
   }
 
   private void split(long[] bits, int from, int to, double power, long[] corrections) {
@@ -239,7 +267,10 @@ public final class SegmentEncoder {
     lists.write(scratch, words.count);
     int head = chunk.size;
     boolean deflates = words.bytes.size > 256 && deflates(type);
-    if (!deflates && words.large.isEmpty() && words.bytes.size > INLINE_BYTES_OF_FEW) {
+    if (view != null
+        && !deflates
+        && words.large.isEmpty()
+        && words.bytes.size > INLINE_BYTES_OF_FEW) {
       // Long dictionaries are most of a segment, so they are copied only once.
       chunk.number(words.bytes.size);
       byte[] value = Arrays.copyOf(chunk.bytes, chunk.size + words.bytes.size + Long.BYTES);
@@ -307,11 +338,11 @@ public final class SegmentEncoder {
       return stored;
     }
     if (!owned.add(stored)) {
-      return addLarge(view.largeValue(stored));
+      return addLarge(view().largeValue(stored));
     }
     carried.add(stored);
     outsideBytes +=
-        view.counted(view.partKey(stored.segment(), stored.part()).length) + stored.length();
+        view().counted(view().partKey(stored.segment(), stored.part()).length) + stored.length();
     return stored;
   }
 
@@ -323,7 +354,7 @@ public final class SegmentEncoder {
   private void place(int part) {
     int limit =
         parts.size > HEADER_BYTES ? 16 : rows <= FEW_ROWS ? INLINE_BYTES_OF_FEW : INLINE_BYTES;
-    if (chunk.size <= limit) {
+    if (chunk.size <= limit || view == null) {
       parts.number(chunk.size).put(chunk.bytes, 0, chunk.size);
     } else {
       parts.number(0);
@@ -332,8 +363,8 @@ public final class SegmentEncoder {
   }
 
   private void add(int part, byte[] value) {
-    byte[] key = view.partKey(number, part);
+    byte[] key = view().partKey(number, part);
     outside.add(Map.entry(key, value));
-    outsideBytes += view.counted(key.length) + value.length;
+    outsideBytes += view().counted(key.length) + value.length;
   }
 }

@@ -4,9 +4,6 @@ import static dev.varve.sql.storage.column.ByteInput.require;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.sql.storage.row.SeriesKey;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
-import org.jspecify.annotations.Nullable;
 
 /// The entry that stands for a [Segment]: its zone maps, its short columns and the places of the
 /// others. `docs/format/sql-columns.md` describes the bytes.
@@ -38,29 +35,14 @@ public final class SegmentHeader {
   /// Part of the keys of those entries.
   final long number;
 
-  /// Null in the released format.
-  final @Nullable SeriesKey first;
+  final SeriesKey first;
 
   final Part[] parts;
 
   SegmentHeader(byte[] bytes) {
     this.bytes = bytes;
     ByteInput in = new ByteInput(bytes);
-    int version = in.get();
-    if (version == ReleasedSegment.VERSION) {
-      rows = ReleasedSegment.rows(bytes);
-      parts = ReleasedSegment.parts(bytes);
-      weight = bytes.length + (long) Long.BYTES * rows * parts.length;
-      outsideBytes = 0;
-      number = 0;
-      first = null;
-      return;
-    }
-    if (version != VERSION) {
-      throw new SqlException(
-          SqlState.DATA_CORRUPTED,
-          "expected segment format 1 or " + VERSION + ", found " + version + "; upgrade Varve");
-    }
+    require(in.get() == VERSION);
     rows = in.count(ROWS_MAX);
     first = new SeriesKey(in.number(), in.number());
     weight = in.number();
@@ -74,14 +56,17 @@ public final class SegmentHeader {
         rows > 0 && parts[TIMES].kind == ColumnChunk.LONGS && parts[IDS].kind == ColumnChunk.LONGS);
   }
 
+  /// Returns whether a stored header has today's format.
+  static boolean isCurrent(ByteSlice header) {
+    return header.length() > 0 && header.get(0) == VERSION;
+  }
+
   /// Returns the number of rows that a header names, without reading the rest.
   static int rows(ByteSlice header) {
     byte[] start = new byte[2 * Long.BYTES];
     System.arraycopy(
         header.array(), header.offset(), start, 0, Math.min(header.length(), Long.BYTES));
-    return start[0] == ReleasedSegment.VERSION
-        ? ReleasedSegment.rows(start)
-        : new ByteInput(start, 1, Long.BYTES).count(ROWS_MAX);
+    return new ByteInput(start, 1, Long.BYTES).count(ROWS_MAX);
   }
 
   private static Part readPart(ByteInput in) {

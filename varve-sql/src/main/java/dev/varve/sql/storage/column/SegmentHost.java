@@ -19,4 +19,7 @@ public interface SegmentHost {
 
   /// Asks for a segment to be rewritten with its loose entries, in the background.
   void requestMerge(SeriesView view, SeriesKey last);
+
+  /// See [Segment.Source#convert].
+  byte[] convert(byte[] header);
 }

@@ -40,13 +40,22 @@ public final class SegmentWriter implements SortedRows {
     }
     dictionaries =
         Arrays.stream(slots)
-            .<WordBuffer>mapMulti(
-                (buffer, found) -> {
-                  if (buffer != null && buffer.words != null) {
-                    found.accept(buffer.words);
-                  }
-                })
+            .<WordBuffer>mapMulti((buffer, found) -> {
+              if (buffer != null && buffer.words != null) {
+                found.accept(buffer.words);
+              }
+            })
             .toArray(WordBuffer[]::new);
+  }
+
+  /// Returns a writer for any number of rows, which keeps long values in its dictionaries.
+  public static SegmentWriter withoutLargeValues(Table table) {
+    SegmentWriter writer =
+        new SegmentWriter(table, new SegmentLimits(SegmentHeader.ROWS_MAX, Long.MAX_VALUE));
+    for (WordBuffer words : writer.dictionaries) {
+      words.largeFrom = Integer.MAX_VALUE;
+    }
+    return writer;
   }
 
   @Override

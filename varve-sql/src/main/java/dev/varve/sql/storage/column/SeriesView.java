@@ -2,6 +2,7 @@ package dev.varve.sql.storage.column;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
@@ -102,7 +103,7 @@ public final class SeriesView implements Segment.Source {
     Segment segment = recent.get();
     if (segment == null
         || !segment.last.equals(last)
-        || !(isSnapshot || cursor.borrowValue().compareTo(segment.header.bytes) == 0)) {
+        || !(isSnapshot || cursor.borrowValue().compareTo(segment.stored) == 0)) {
       segment = new Segment(last, cursor.value(), this);
       recent = new WeakReference<>(segment);
     }
@@ -163,6 +164,11 @@ public final class SeriesView implements Segment.Source {
     byte[] bytes = part(value.segment(), value.part());
     ByteInput.require(bytes.length == value.length());
     return bytes;
+  }
+
+  @Override
+  public byte[] convert(byte[] header) {
+    return host.convert(header);
   }
 
   private byte[] part(long segment, int part) {
@@ -232,7 +238,9 @@ public final class SeriesView implements Segment.Source {
               && cursor.seek(SeriesKey.ceiling(rowPrefix, from).bytes(segmentPrefix));
       for (long count = 0; valid; ) {
         byte[] last = SeriesKey.of(cursor.borrowKey()).bytes(rowPrefix);
-        count += SegmentHeader.rows(cursor.borrowValue());
+        ByteSlice header = cursor.borrowValue();
+        count +=
+            SegmentHeader.isCurrent(header) ? SegmentHeader.rows(header) : segment(cursor).rows;
         valid = rest.contains(last) && cursor.next();
         if (valid && count >= rows / 2) {
           pieces.add(rest.intersect(KeyRange.atMost(last)));

@@ -35,9 +35,12 @@ public final class WordBuffer {
 
   private int repeats;
 
+  /// The length from which a value is large.
+  int largeFrom = LARGE_BYTES;
+
   /// Returns the number of a value.
   int add(byte[] source, int from, int length) {
-    if (length >= LARGE_BYTES) {
+    if (length >= largeFrom) {
       largeBytes += length;
       return addLarge(
           length == source.length ? source : Arrays.copyOfRange(source, from, from + length));

@@ -78,11 +78,7 @@ final class BranchCommit implements CommitRound.Effects {
       coordinator.link.confirmReads();
     }
     try (var _ = coordinator.order.take(round.turn(), shardsOf(involved), transaction.session())) {
-      if (coordinator.isNumbered()) {
-        round.run(coordinator.sequencer, this);
-      } else {
-        runUnnumbered();
-      }
+      round.run(coordinator.sequencer, this);
     } finally {
       // A schema change that waits for these tables must not read them at its older snapshot.
       long now = coordinator.sequencer.now();
@@ -126,48 +122,30 @@ final class BranchCommit implements CommitRound.Effects {
 
   @Override
   public void commitAlone(Tick id) {
-    commitAlone(branch -> branch.step(ShardMessage.COMMIT).number(id.number()));
-  }
-
-  private void commitAlone(Consumer<RemoteBranch> step) {
-    try {
-      branches.onEach(writers, step, RemoteBranch.Delivery.COMMIT);
-    } finally {
-      noteForCuts(false);
-    }
+    branches.onEach(
+        writers,
+        branch -> branch.step(ShardMessage.COMMIT).number(id.number()),
+        RemoteBranch.Delivery.COMMIT);
   }
 
   @Override
   public void prepare(Tick id) {
-    prepare(branch -> branch.step(ShardMessage.PREPARE).number(id.number()).flag(round.keyed()));
-  }
-
-  private void prepare(Consumer<RemoteBranch> step) {
-    branches.onEach(writers, step, RemoteBranch.Delivery.ONCE);
+    branches.onEach(
+        writers,
+        branch -> branch.step(ShardMessage.PREPARE).number(id.number()).flag(round.keyed()),
+        RemoteBranch.Delivery.ONCE);
     coordinator.link.reached("sql-prepared");
   }
 
   @Override
   public void decide(Tick id, List<Tick> obsolete) {
     Keyspace records = coordinator.records();
-    decide(
+    decision =
         batch -> {
           batch.put(records, Decisions.key(id), round.writers().toByteArray());
           obsolete.forEach(old -> batch.delete(records, Decisions.key(old)));
-        });
-  }
-
-  private void decide(Consumer<WriteBatch> records) {
-    boolean mixed =
-        branches.slotChange != null
-            || transaction.changesSchema()
-            || transaction.tables().anyLocal();
-    decision = records;
-    try {
-      commitLocally();
-    } finally {
-      noteForCuts(mixed);
-    }
+        };
+    commitLocally();
     coordinator.link.reached("sql-decided");
   }
 
@@ -189,47 +167,5 @@ final class BranchCommit implements CommitRound.Effects {
   @Override
   public void announce(int shard) {
     var _ = coordinator.announce(shard);
-  }
-
-  /// Tells the readers whose snapshots have no number what they may have missed.
-  private void noteForCuts(boolean mixed) {
-    long number = transaction.store().commits();
-    coordinator.lastRemote.accumulateAndGet(number, Math::max);
-    if (mixed) {
-      writers.forEach(branch -> coordinator.lastMixed.merge(branch.shard, number, Math::max));
-    }
-  }
-
-  /// Commits with the messages and records of cluster version 2.
-  private void runUnnumbered() {
-    validate();
-    if (writers.isEmpty()) {
-      commitLocally();
-      return;
-    }
-    if (!round.hasTwoPhases()) {
-      commitAlone(branch -> branch.step(ShardMessage.UNNUMBERED_COMMIT));
-      return;
-    }
-    int outcome = ShardMessage.ABORTED;
-    branches.deciding = true;
-    try {
-      prepare(branch -> branch.step(ShardMessage.UNNUMBERED_PREPARE));
-      outcome = ShardMessage.UNDECIDED;
-      Keyspace records = coordinator.records();
-      byte[] value = Decisions.unnumberedValue(branches.name());
-      decide(
-          batch ->
-              writers.forEach(
-                  each -> batch.put(records, Decisions.unnumberedKey(each.shard), value)));
-      outcome = ShardMessage.COMMITTED;
-    } finally {
-      branches.deciding = false;
-      // No reply is awaited: a shard holds back new snapshots until it has resolved its intent.
-      byte[] message = branches.request(ShardMessage.DECIDE).code(outcome).toBytes();
-      for (RemoteBranch branch : writers) {
-        var _ = coordinator.transmit(branch.shard, message);
-      }
-    }
   }
 }

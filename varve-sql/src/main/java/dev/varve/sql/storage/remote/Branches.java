@@ -6,7 +6,6 @@ import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
-import dev.varve.sql.shard.Tick;
 import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.storage.Interrupts;
@@ -48,7 +47,7 @@ public abstract sealed class Branches implements Participant
   final byte[] modes;
   final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
 
-  /// Whether all statements read one cut.
+  /// Whether all statements read one snapshot.
   final boolean fixed;
 
   /// The number of steps that may have changed something. A rollback names one of them.
@@ -107,10 +106,6 @@ public abstract sealed class Branches implements Participant
 
   MessageWriter request(int kind) {
     return new MessageWriter().code(kind).number(generation).number(id);
-  }
-
-  Tick name() {
-    return new Tick(generation, id);
   }
 
   byte[] session() {

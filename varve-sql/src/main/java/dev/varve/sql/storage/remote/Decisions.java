@@ -6,7 +6,6 @@ import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.Storage;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -37,23 +36,5 @@ public final class Decisions {
       found.put(Tick.read(in), BitSet.valueOf(entry.value()));
     }
     return found;
-  }
-
-  /// At cluster version 2, a shard has one intent at a time, and one record for the last decision.
-  static byte[] unnumberedKey(int shard) {
-    return new MessageWriter().code('d').number(shard).toBytes();
-  }
-
-  static byte[] unnumberedValue(Tick transaction) {
-    return transaction.writeTo(new MessageWriter()).toBytes();
-  }
-
-  /// Returns whether an intent of cluster version 2 has committed.
-  public static boolean hasUnnumbered(Store first, int shard, Tick transaction) {
-    return first
-        .findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE)
-        .map(records -> records.get(unnumberedKey(shard)))
-        .filter(value -> Arrays.equals(value, unnumberedValue(transaction)))
-        .isPresent();
   }
 }

@@ -6,9 +6,7 @@ import dev.varve.sql.shard.Barrier;
 import dev.varve.sql.shard.Claim;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.shard.ShardMessage;
-import dev.varve.sql.shard.ShardOrder;
 import dev.varve.sql.storage.PreparedTransactions;
-import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -20,27 +18,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The branches of a transaction on the leader of shard 0, with its locks on slots and its commit.
 public final class LeaderBranches extends Branches {
   final ShardCoordinator leader;
 
-  /// The shards whose snapshots were inconsistent in an attempt of a statement that is repeated.
-  final BitSet wantedCut = new BitSet();
-
   /// What the commit does to the slot map.
   @Nullable UnaryOperator<SlotMap> slotChange;
 
-  /// Whether a transaction with a fixed snapshot has taken its cut.
-  boolean hasCut;
-
   /// Whether a snapshot of the transaction lacks a decision that was being stored.
   boolean racesDecision;
-
-  /// Whether a commit of cluster version 2 is between its first intent and its decision.
-  volatile boolean deciding;
 
   /// The slots that a serializable transaction has read, and its snapshot's map and commit.
   private final BitSet readSlots = new BitSet(0);
@@ -129,19 +117,15 @@ public final class LeaderBranches extends Branches {
     BitSet slot = new BitSet();
     slot.set(held.slot());
     try {
-      if (!leader.startsNumbering(transaction.session())) {
-        throw branch.unavailable();
-      }
       // No conflicting lock is requested here while the shard has the claim.
       lockSlots(slot, false);
       held.tables()
-          .forEach(
-              (id, mode) -> {
-                Table table = transaction.schema().findTable(id);
-                if (table == null || !transaction.locks().lock(table, mode, true)) {
-                  throw branch.unavailable();
-                }
-              });
+          .forEach((id, mode) -> {
+            Table table = transaction.schema().findTable(id);
+            if (table == null || !transaction.locks().lock(table, mode, true)) {
+              throw branch.unavailable();
+            }
+          });
       var _ = await(branch.send(RemoteBranch.Delivery.PATIENT, null), true);
     } catch (SqlException _) {
       branch.abandon();
@@ -171,72 +155,6 @@ public final class LeaderBranches extends Branches {
       throw PreparedTransactions.unsupported(
           "changed, locked or serializably read a distributed table");
     }
-  }
-
-  /// Serves a reader whose snapshot has no number, as at cluster version 2.
-  ///
-  /// Takes snapshots on data shards while nothing commits on them, and returns a local one of the
-  /// same instant. A fixed snapshot covers all shards, but fails only for those of `slots`.
-  ///
-  /// @param statement the statement whose counterparts get the snapshots, unless they are fixed
-  ReadView cut(BitSet slots, @Nullable LeaderStatement statement) {
-    for (long start = System.nanoTime(); ; ) {
-      SlotMap map = leader.slots;
-      BitSet needed = map.shardsOf(slots);
-      BitSet shards = fixed ? map.dataShards() : map.shardsOf(slots);
-      shards.or(wantedCut);
-      shards.and(map.dataShards());
-      if (statement != null) {
-        statement.removeOpened(shards);
-      }
-      List<RemoteBranch> members = shards.stream().mapToObj(this::on).toList();
-      members.forEach(branch -> await(branch.idle(), true));
-      List<RemoteBranch> failed;
-      ReadView view;
-      try (var _ = leader.order.take(ShardOrder.Kind.CUT, shards, transaction.session())) {
-        if (leader.slots != map) {
-          continue;
-        }
-        failed = takeSnapshots(members, statement);
-        view = transaction.store().view();
-      }
-      RemoteBranch missing =
-          failed.stream().filter(each -> !fixed || needed.get(each.shard)).findAny().orElse(null);
-      if (missing == null && leader.slotsAt(view) == map) {
-        failed.forEach(RemoteBranch::abandon);
-        wantedCut.clear();
-        hasCut = fixed;
-        if (statement != null) {
-          statement.opened(shards);
-        }
-        return view;
-      }
-      view.release();
-      if (missing != null) {
-        if (missing.isLost() || System.nanoTime() - start > RemoteBranch.PATIENCE_NANOS) {
-          throw missing.unavailable();
-        }
-        pause();
-      }
-    }
-  }
-
-  /// Returns the branches that could not take a snapshot.
-  private List<RemoteBranch> takeSnapshots(
-      List<RemoteBranch> members, @Nullable LeaderStatement statement) {
-    List<CompletableFuture<Boolean>> replies = new ArrayList<>();
-    for (RemoteBranch branch : members) {
-      if (statement == null) {
-        branch.step(ShardMessage.SNAPSHOT);
-      } else {
-        statement.addOpen(branch);
-      }
-      replies.add(branch.send(RemoteBranch.Delivery.ONCE, null).handle((_, e) -> e == null));
-    }
-    return IntStream.range(0, members.size())
-        .filter(i -> !await(replies.get(i), true))
-        .mapToObj(members::get)
-        .toList();
   }
 
   /// Waits until a shard rejects former coordinators.

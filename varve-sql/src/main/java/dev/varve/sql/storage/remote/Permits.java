@@ -6,9 +6,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.Agenda;
 import dev.varve.sql.shard.Barrier;
 import dev.varve.sql.shard.Permit;
-import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardOrder;
-import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.txn.LockMode;
@@ -36,12 +34,8 @@ final class Permits {
     this.coordinator = coordinator;
   }
 
-  /// Returns an encoded permit, or no bytes before cluster version 3. It waits for cuts and
-  /// validations.
+  /// Returns an encoded permit. It waits for cuts and validations.
   byte[] issue(int shard) {
-    if (!coordinator.isNumbered() && !coordinator.startsNumbering(new Interrupts())) {
-      return ShardMessage.EMPTY;
-    }
     var _ = coordinator.generation();
     BitSet only = new BitSet();
     only.set(shard);
@@ -49,15 +43,14 @@ final class Permits {
     try (ShardOrder.Turn turn = coordinator.order.request(ShardOrder.Kind.ONE_PHASE, only)) {
       turn.granted.join();
       issued =
-          coordinator.atNextTick(
-              view -> {
-                holders.set(shard);
-                return new Issued(
-                    view,
-                    coordinator.sequencer.observe(coordinator.decisionsIn(view)),
-                    coordinator.sequencer.agenda(shard),
-                    List.copyOf(barriers));
-              });
+          coordinator.atNextTick(view -> {
+            holders.set(shard);
+            return new Issued(
+                view,
+                coordinator.sequencer.observe(coordinator.decisionsIn(view)),
+                coordinator.sequencer.agenda(shard),
+                List.copyOf(barriers));
+          });
     }
     try {
       if (issued.racesDecision) {

@@ -194,13 +194,11 @@ final class RemoteBranch {
         return CompletableFuture.completedFuture(ShardMessage.EMPTY);
       }
       boolean adopts = adoptedId != 0 && sequence == 0;
-      int kind = agenda == null ? ShardMessage.RUN : ShardMessage.NUMBERED_RUN;
-      MessageWriter out = owner.request(adopts ? ShardMessage.ADOPT : kind).number(++sequence);
+      MessageWriter out =
+          owner.request(adopts ? ShardMessage.ADOPT : ShardMessage.RUN).number(++sequence);
       out.bytes(owner.coordinator.takeFinished(shard));
       var _ = adopts ? out.number(adoptedId) : out.bytes(begins ? owner.modes : null);
-      if (agenda != null) {
-        out.bytes(agenda);
-      }
+      out.bytes(agenda);
       out.bytes(begins || !Arrays.equals(session, sentSession) ? session : null);
       sentSession = session;
       message = out.bytes(constraints).raw(body).toBytes();
@@ -214,15 +212,14 @@ final class RemoteBranch {
           owner
               .coordinator
               .transmit(shard, request)
-              .whenComplete(
-                  (reply, _) -> {
-                    try {
-                      receive(reply);
-                    } catch (RuntimeException | OutOfMemoryError e) {
-                      lost = true;
-                      result.completeExceptionally(e);
-                    }
-                  });
+              .whenComplete((reply, _) -> {
+                try {
+                  receive(reply);
+                } catch (RuntimeException | OutOfMemoryError e) {
+                  lost = true;
+                  result.completeExceptionally(e);
+                }
+              });
     }
 
     private void receive(byte @Nullable [] reply) {
@@ -301,7 +298,7 @@ final class RemoteBranch {
     }
 
     private void finish(int status, MessageReader in) {
-      state = in.code() | (agenda == null ? 0 : in.code() << 8);
+      state = in.integer();
       for (int left = in.integer(); left > 0; left--) {
         owner.notices.add(in.notice());
       }

@@ -16,8 +16,6 @@ import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
-import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -40,9 +38,6 @@ public final class RemoteRows {
   /// The size at which a message is sent.
   public static final int MESSAGE_BYTES = 256 << 10;
 
-  /// The version of the requests to a [ShardAccess.Handler].
-  private static final int VERSION = 1;
-
   /// Starts the key of a row on another shard. No stored key starts with it.
   private static final byte REMOTE = -1;
 
@@ -63,24 +58,12 @@ public final class RemoteRows {
     shards = context.shards();
   }
 
-  /// Starts a request that runs as a statement's caller.
+  /// Starts a request with the statement's caller, which is null for an administrator.
   ///
   /// @param rows whether it is for `ShardRows`, as opposed to a part of a plan
   public static MessageWriter request(StatementContext context, boolean rows) {
     Caller caller = context.caller();
-    return new MessageWriter()
-        .code(VERSION)
-        .text(caller.isAdministrator() ? null : caller.user())
-        .flag(rows);
-  }
-
-  /// Reads a [#request] up to its kind, and returns its user, or null for an administrator.
-  public static @Nullable String caller(MessageReader in) {
-    if (in.code() != VERSION) {
-      throw new SqlException(
-          SqlState.FEATURE_NOT_SUPPORTED, "a shard's node does not know this request; upgrade it");
-    }
-    return in.optionalText();
+    return new MessageWriter().text(caller.isAdministrator() ? null : caller.user()).flag(rows);
   }
 
   public static RemoteRows of(StatementContext context) {
@@ -156,17 +139,11 @@ public final class RemoteRows {
     }
     if (out.filling == null) {
       out.filling = request(context, true);
-      if (context.hasSeveralChanges() && hasVersion3()) {
+      if (context.hasSeveralChanges()) {
         out.filling.number(RowOperation.EXPECT_PARENTS.code).number(0);
       }
     }
     return out.filling.number(operation.code).number(table);
-  }
-
-  /// Returns whether all nodes know the operations of cluster version 3.
-  public boolean hasVersion3() {
-    return context.transaction().isOnDeputy()
-        || context.transaction().store().feature(ShardCoordinator.class).link.numbersCommits();
   }
 
   /// Starts an operation on a row of another shard.
@@ -272,12 +249,9 @@ public final class RemoteRows {
         .flag();
   }
 
-  /// Before cluster version 4, a shard answers a changed row only by making the statement stale.
   private MessageReader askToLock(
       Table table, byte[] key, RowOperation operation, Consumer<MessageWriter> operands) {
-    boolean rechecks =
-        context.onChange != StatementContext.OnChange.RESTART
-            && context.transaction().store().storage.hasVersion4();
+    boolean rechecks = context.onChange != StatementContext.OnChange.RESTART;
     if (rechecks) {
       add(shardOf(key), RowOperation.ON_CHANGE, table.id()).choice(context.onChange);
     }
@@ -294,14 +268,13 @@ public final class RemoteRows {
   public boolean lockCopies(
       Table table, byte[] key, Locking.Strength strength, Locking.Policy policy) {
     return others().stream()
-        .allMatch(
-            shard -> {
-              try {
-                return lock(table, key(shard, key), strength, policy);
-              } catch (RowChanged _) {
-                return true; // The local copy has the same change.
-              }
-            });
+        .allMatch(shard -> {
+          try {
+            return lock(table, key(shard, key), strength, policy);
+          } catch (RowChanged _) {
+            return true; // The local copy has the same change.
+          }
+        });
   }
 
   /// Estimates the bytes that other shards have in a space of a distributed table.

@@ -30,7 +30,6 @@ public enum RowOperation {
   /// The steps of a `RowTransfer`.
   TAKE(22),
   PUT(23),
-  /// This and the later ones need cluster version 3.
   COUNT(24),
   /// Stores the updated rows of a reference table whose keys were taken.
   PLACE_DISPLACED(25),
@@ -40,8 +39,7 @@ public enum RowOperation {
   RUN_ACTIONS(27),
   /// Names the columns that have new values in the following copies. The default is all.
   REWRITE(28),
-  /// Precedes `CLAIM` or `LOCK`, and says how it treats a changed row. This and the later ones need
-  /// cluster version 4.
+  /// Precedes `CLAIM` or `LOCK`, and says how it treats a changed row.
   ON_CHANGE(29),
   /// Returns a page of a `Departure`.
   DEPART(30),

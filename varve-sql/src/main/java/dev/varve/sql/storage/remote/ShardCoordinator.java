@@ -56,18 +56,10 @@ public final class ShardCoordinator extends Coordinator {
 
   final Permits permits = new Permits(this);
 
-  /// For each data shard, a local commit number that covers its last joint commit with the catalog,
-  /// the slot map or a table that is not distributed.
-  final Map<Integer, Long> lastMixed = new ConcurrentHashMap<>();
-
-  /// The local commit number when the last commit on a data shard ended.
-  final AtomicLong lastRemote = new AtomicLong();
-
   final AtomicLong lastId = new AtomicLong();
   private final Map<Long, ShardOrder.Turn> holds = new ConcurrentHashMap<>();
   private final Fencing fencing = new Fencing(this);
   private volatile long generation;
-  private volatile boolean numbered;
 
   /// Creates the coordinator of a store.
   public ShardCoordinator(SqlStore store, ShardLink link) {
@@ -76,13 +68,6 @@ public final class ShardCoordinator extends Coordinator {
     slotLocks = new SlotLocks(store.lockWaits);
 
     sequencer.inherit(slots.dataShards());
-    // The node can learn the cluster version later than it applies a decision of that version.
-    numbered = link.numbersCommits() || !Decisions.read(store.storage.store()).isEmpty();
-  }
-
-  /// Returns whether commits and snapshots have numbers. It does not change during a turn.
-  boolean isNumbered() {
-    return numbered;
   }
 
   @Override
@@ -95,12 +80,11 @@ public final class ShardCoordinator extends Coordinator {
   CompletableFuture<?> announce(int shard) {
     MessageWriter request = new MessageWriter().code(ShardMessage.AGENDA);
     return transmit(shard, request.bytes(sequencer.agenda(shard).encode()).toBytes())
-        .thenAccept(
-            reply -> {
-              if (reply.length > 0) {
-                sequencer.acknowledge(shard, Tick.read(new MessageReader(reply)));
-              }
-            })
+        .thenAccept(reply -> {
+          if (reply.length > 0) {
+            sequencer.acknowledge(shard, Tick.read(new MessageReader(reply)));
+          }
+        })
         .exceptionally(_ -> null);
   }
 
@@ -110,8 +94,8 @@ public final class ShardCoordinator extends Coordinator {
   }
 
   @Override
-  byte @Nullable [] agenda(int shard) {
-    return numbered ? sequencer.agenda(shard).encode() : null;
+  byte[] agenda(int shard) {
+    return sequencer.agenda(shard).encode();
   }
 
   @Override
@@ -164,9 +148,6 @@ public final class ShardCoordinator extends Coordinator {
 
   @Override
   public ReadView view(SqlTransaction transaction) {
-    if (!startsNumbering(transaction.session())) {
-      return unnumberedView(transaction);
-    }
     if (!isSharded()) {
       ReadView view = store.view();
       if (!isSharded()) {
@@ -177,22 +158,10 @@ public final class ShardCoordinator extends Coordinator {
     if (!Thread.holdsLock(store)) {
       fencing.beforeSnapshot();
     }
-    return atNextTick(
-        view -> {
-          view.numbered(sequencer.open(decisionsIn(view)));
-          return view;
-        });
-  }
-
-  /// Switches to numbers if the cluster has been upgraded, and returns [#isNumbered].
-  boolean startsNumbering(Interrupts session) {
-    // The holder of a turn may be waiting for the commit lock.
-    if (!numbered && link.numbersCommits() && !Thread.holdsLock(store)) {
-      try (var _ = order.take(ShardOrder.Kind.EXCLUSIVE, allShards(), session)) {
-        numbered = true;
-      }
-    }
-    return numbered;
+    return atNextTick(view -> {
+      view.numbered(sequencer.open(decisionsIn(view)));
+      return view;
+    });
   }
 
   /// Passes a new snapshot of shard 0 to an action, under the sequencer's monitor.
@@ -212,25 +181,11 @@ public final class ShardCoordinator extends Coordinator {
     return id -> view.atSnapshot(records()).contains(Decisions.key(id));
   }
 
-  /// Most transactions with a fixed snapshot take their cut when they first need it, which can
-  /// fail. One that only reads, or whose session has failed so before, takes it now.
-  private ReadView unnumberedView(SqlTransaction transaction) {
-    Interrupts session = transaction.session();
-    if (transaction.hasFixedSnapshot()
-        && slots.shards().size() > 1
-        && session.identity(store).isLoggedIn()
-        && (transaction.isReadOnly() || ShardSession.of(session).cutsEarly)) {
-      return LeaderBranches.of(transaction).cut(new BitSet(), null);
-    }
-    return store.view();
-  }
-
   /// Answers a request from a data shard, or for a cut. It may block.
   public byte[] answer(byte[] request) {
     MessageReader in = new MessageReader(request);
     MessageWriter out = new MessageWriter();
     switch (in.code()) {
-      case ShardMessage.RESOLVE -> out.code(resolve(in.integer(), in.number(), in.number()));
       case ShardMessage.AGENDA -> {
         var _ = generation();
         out.raw(sequencer.agenda(in.integer()).encode());
@@ -266,18 +221,6 @@ public final class ShardCoordinator extends Coordinator {
       case ShardMessage.RELEASE -> new MessageWriter().flag(in.number() == 0).toBytes();
       default -> null;
     };
-  }
-
-  private int resolve(int shard, long asked, long id) {
-    Branches running = asked == generation ? active.get(id) : null;
-    if (running instanceof LeaderBranches own && own.deciding) {
-      return ShardMessage.UNDECIDED;
-    }
-    // This fails after a commit with an unknown outcome, so no record can appear later.
-    link.confirmReads();
-    return Decisions.hasUnnumbered(store.storage.store(), shard, new Tick(asked, id))
-        ? ShardMessage.COMMITTED
-        : ShardMessage.ABORTED;
   }
 
   /// This includes a shard that is getting its first slots, and is not in the map yet.

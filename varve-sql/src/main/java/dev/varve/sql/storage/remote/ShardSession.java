@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// What the branches of a session's transactions take over from it.
 public final class ShardSession {
-  /// Whether a transaction has failed because it took its cut too late.
-  boolean cutsEarly;
 
   /// The transaction of the last query on data shards.
   @Nullable SqlTransaction queried;

@@ -161,7 +161,7 @@ public abstract sealed class StatementShards implements ShardAccess
       throw context.borrows() || streams ? lostSnapshot() : e;
     } finally {
       context.noteStale(stale);
-      compareSnapshots();
+      noteReplies();
     }
   }
 
@@ -183,17 +183,12 @@ public abstract sealed class StatementShards implements ShardAccess
     }
   }
 
-  /// This also precedes a shard's error, which a newer schema there may have caused.
-  private void compareSnapshots() {
+  private void noteReplies() {
     for (int shard = unchecked.nextSetBit(0); shard >= 0; shard = unchecked.nextSetBit(shard + 1)) {
       CompletableFuture<byte[]> call = lastCalls.get(shard);
       unchecked.set(shard, call == null || !call.isDone());
-      compareSnapshot(shard);
     }
   }
-
-  /// Throws if a shard's snapshot may not agree with the local one, and the shard cannot tell.
-  void compareSnapshot(int shard) {}
 
   /// Makes a branch run the checks that are due when this statement ends.
   void check(RemoteBranch branch) {
@@ -207,12 +202,11 @@ public abstract sealed class StatementShards implements ShardAccess
 
       declared.stream().filter(shard -> !opened.get(shard)).forEach(this::openIdle);
     }
-    lastCalls.forEach(
-        (shard, call) -> {
-          if (writes || unchecked.get(shard)) {
-            var _ = await(call);
-          }
-        });
+    lastCalls.forEach((shard, call) -> {
+      if (writes || unchecked.get(shard)) {
+        var _ = await(call);
+      }
+    });
     if (!unsettled.isEmpty()) {
       unsettled.stream().filter(live::get).map(this::sendSettle).toList().forEach(this::await);
       unsettled.clear();

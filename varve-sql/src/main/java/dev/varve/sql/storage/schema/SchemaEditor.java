@@ -98,7 +98,6 @@ public final class SchemaEditor {
   /// Replaces the schema with one derived from it. The commit deletes the spaces that it no longer
   /// uses.
   public void set(Schema schema) {
-    transaction.store().gate.checkEntries(schema().catalog(), schema.catalog());
     context.advance();
     locks.cover(schema().catalog(), schema.catalog());
     if (context.role() == ShardRole.COORDINATOR) {
@@ -190,7 +189,6 @@ public final class SchemaEditor {
   public void admitWriters(Table table) {
     if (!table.space().columnar()
         && !transaction.hasFixedSnapshot()
-        && transaction.store().storage.hasVersion4()
         && schema().catalog().distributed().isEmpty()
         && table.columns().stream().noneMatch(Column::isVirtual)
         && !transaction.state(table.space()).isExclusive(transaction)
@@ -393,10 +391,8 @@ public final class SchemaEditor {
     String owner = schema().entry(from.id()).grants().owner();
     boolean foreign = owner != null && !owner.equals(context.caller().user());
     RemoteRows remote = RemoteRows.of(context, to);
-    // Older shards compute every column again, and all copies of a row must agree.
-    boolean selective = remote == null || remote.hasVersion3();
-    RowRules.Rewrite rules = selective ? rows.rules.rewrite(changed) : rows.rules.rewriteAll();
-    if (remote != null && selective) {
+    RowRules.Rewrite rules = rows.rules.rewrite(changed);
+    if (remote != null) {
       remote.broadcast(RowOperation.REWRITE, to.id(), out -> out.bytes(changed.toByteArray()));
     }
     // A time series keeps its row ids, which are its order of arrival.

@@ -121,7 +121,6 @@ public record Pins(StatementContext context) implements PinAccess {
   @Override
   public void set(Table table, Range range, boolean pinned) {
     context.transaction().requireWritable();
-    context.transaction().store().gate.checkSchemaChange();
     if (table.distribution() != null) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "a distributed table cannot have pins");

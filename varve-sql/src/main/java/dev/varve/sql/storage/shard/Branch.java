@@ -99,7 +99,7 @@ final class Branch {
   private boolean adopted;
   private volatile boolean aborted;
 
-  /// The agenda of the running message, or null at cluster version 2 and from a deputy.
+  /// The agenda of the running message, or null if a deputy sent it.
   private @Nullable Agenda agenda;
 
   Branch(ShardHost host, long generation, long id, byte[] modes) {
@@ -124,7 +124,7 @@ final class Branch {
   }
 
   /// Starts a message unless it is a repetition, and returns its reply.
-  @Nullable CompletableFuture<byte[]> run(int number, boolean numbered, MessageReader in) {
+  @Nullable CompletableFuture<byte[]> run(int number, MessageReader in) {
     if (number > sequence) {
       sequence = number;
       CompletableFuture<byte[]> next = new CompletableFuture<>();
@@ -135,7 +135,7 @@ final class Branch {
       work =
           host.runAfter(
               work,
-              () -> serve(numbered, in, own, next),
+              () -> serve(in, own, next),
               work.isDone() ? WaitingThread.orWorkersOf(host.link) : host.link.workers());
     }
     return poll(number, false);
@@ -166,17 +166,17 @@ final class Branch {
     }
   }
 
-  private void serve(
-      boolean numbered, MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
+  private void serve(MessageReader in, Cancellation own, CompletableFuture<byte[]> out) {
     called = null;
     session.enter(own);
     try {
       byte[] result = ShardMessage.EMPTY;
       Throwable failure = null;
       try {
-        agenda = numbered ? Agenda.decode(in.bytes()) : null;
+        byte[] encoded = in.optionalBytes();
+        agenda = encoded == null ? null : Agenda.decode(encoded);
         if (agenda != null) {
-          host.commits.follow(agenda);
+          host.commits.order.follow(agenda);
         }
         if (adopted) {
           adopted = false;
@@ -247,9 +247,8 @@ final class Branch {
     return (failure instanceof SqlException e ? out.error(e) : out.bytes(result)).toBytes();
   }
 
-  private MessageWriter header(int status, int state) {
-    MessageWriter out = new MessageWriter().code(status).code(state & 0xff);
-    return agenda == null ? out : out.code(state >> 8);
+  private static MessageWriter header(int status, int state) {
+    return new MessageWriter().code(status).number(state);
   }
 
   /// Confirms the leadership before a snapshot is revealed. Changes leave that to their commit, and
@@ -315,10 +314,6 @@ final class Branch {
   private byte[] step(MessageReader in, CompletableFuture<byte[]> out) {
     int step = in.code();
     switch (step) {
-      case ShardMessage.SNAPSHOT -> {
-        catchUp();
-        transaction.replaceView(host.store.view());
-      }
       case ShardMessage.OPEN, ShardMessage.OPEN_AT, ShardMessage.OPEN_PERMITTED -> open(in, step);
       case ShardMessage.AWAIT_CLAIMS -> {
         return awaitClaims(Barrier.read(in), in.flag());
@@ -357,12 +352,6 @@ final class Branch {
       }
       case ShardMessage.COMMIT_PERMITTED ->
           commit(PermittedWork.of(host, transaction).commit(in.flag()));
-      case ShardMessage.UNNUMBERED_PREPARE ->
-          commit(host.commits.new Unnumbered(new Tick(generation, id), vote(out)));
-      case ShardMessage.UNNUMBERED_COMMIT -> {
-        keepResults();
-        transaction.commit();
-      }
       case ShardMessage.END -> {
         keepResults();
         transaction.close();

@@ -13,9 +13,7 @@ import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -48,56 +46,32 @@ record Outcomes(ShardLink link) {
 
   /// Passes the shard's agenda to `receiver`, if the coordinator answers.
   void askForAgenda(Consumer<Agenda> receiver) {
-    ask(question(ShardMessage.AGENDA), reply -> receiver.accept(Agenda.decode(reply)));
+    var _ =
+        ask(ShardMessage.AGENDA)
+            .thenAccept(reply -> {
+              if (reply.length > 0) {
+                receiver.accept(Agenda.decode(reply));
+              }
+            });
   }
 
   /// Returns an encoded permit, or no bytes if the coordinator gives none.
   CompletableFuture<byte[]> askForPermit() {
-    return link.send(ShardAccess.LOCAL, question(ShardMessage.PERMIT).toBytes());
+    return ask(ShardMessage.PERMIT);
   }
 
-  /// Completes the outcome of an intent of cluster version 2, if the coordinator knows it.
-  void askAbout(Tick transaction, CompletableFuture<Boolean> outcome) {
-    ask(transaction.writeTo(question(ShardMessage.RESOLVE)), reply -> complete(outcome, reply[0]));
-  }
-
-  static void complete(CompletableFuture<Boolean> outcome, int code) {
-    if (code != ShardMessage.UNDECIDED) {
-      outcome.complete(code == ShardMessage.COMMITTED);
-    }
-  }
-
-  private MessageWriter question(int kind) {
-    return new MessageWriter().code(kind).number(link.shard());
-  }
-
-  private void ask(MessageWriter question, Consumer<byte[]> receiver) {
-    var _ =
-        link.send(ShardAccess.LOCAL, question.toBytes())
-            .thenAccept(
-                reply -> {
-                  if (reply.length > 0) {
-                    receiver.accept(reply);
-                  }
-                });
+  private CompletableFuture<byte[]> ask(int kind) {
+    return link.send(
+        ShardAccess.LOCAL, new MessageWriter().code(kind).number(link.shard()).toBytes());
   }
 
   /// Resolves the intents that earlier leaders have left in a closed database.
   void recover(Storage storage) {
-    Map<Tick, StoredIntent> left = new LinkedHashMap<>();
-    for (StoredIntent intent : StoredIntent.readAll(storage)) {
-      if (intent.numbered()) {
-        left.put(intent.id(), intent);
-      } else {
-        CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-        intent.resolve(
-            storage, link, askUntil(outcome, () -> askAbout(intent.id(), outcome)), this::commit);
-      }
-    }
+    List<StoredIntent> left = StoredIntent.readAll(storage);
     if (left.isEmpty()) {
       return;
     }
-    List<Tick> ids = List.copyOf(left.keySet());
+    List<Tick> ids = left.stream().map(StoredIntent::id).toList();
     CompletableFuture<Agenda> complete = new CompletableFuture<>();
     Consumer<Agenda> receiver =
         agenda -> {
@@ -105,9 +79,10 @@ record Outcomes(ShardLink link) {
             complete.complete(agenda);
           }
         };
-    Agenda agenda = askUntil(complete, () -> askForAgenda(receiver));
+    askForAgenda(receiver);
+    Agenda agenda = await(complete, () -> askForAgenda(receiver));
     Tick horizon = agenda.horizonAfter(ids, ShardCoordinator.storedHorizon(storage.store()));
-    for (StoredIntent intent : left.values()) {
+    for (StoredIntent intent : left) {
       intent.resolve(
           storage,
           link,
@@ -116,11 +91,6 @@ record Outcomes(ShardLink link) {
               commit(
                   ShardCoordinator.putHorizon(batch, storage.keyspace(SlotMap.KEYSPACE), horizon)));
     }
-  }
-
-  private <T> T askUntil(CompletableFuture<T> answer, Runnable ask) {
-    ask.run();
-    return await(answer, ask);
   }
 
   private void commit(WriteBatch batch) {

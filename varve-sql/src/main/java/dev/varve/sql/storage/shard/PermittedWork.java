@@ -58,7 +58,7 @@ final class PermittedWork implements Participant {
       return null;
     }
     requireGeneration(permit.agenda().at().generation());
-    host.commits.follow(permit.agenda());
+    host.commits.order.follow(permit.agenda());
     last = permit.agenda().at();
     receivedAt = System.nanoTime();
     return permit;

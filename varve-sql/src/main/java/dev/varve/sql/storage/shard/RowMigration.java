@@ -146,17 +146,12 @@ public final class RowMigration {
           Math.min(HashSlots.COUNT, Bands.end(slots.nextSetBit(0)) + (bands - 1) * Bands.SLOTS),
           HashSlots.COUNT);
     }
-    boolean counts = coordinator.link.numbersCommits();
     try {
-      SlotSizes known = counts ? count(waiting) : new SlotSizes();
-      if (counts) {
-        slots.and(counted);
-      }
+      SlotSizes known = count(waiting);
+      slots.and(counted);
       double expected = known.trim(slots);
       long bytes =
-          move(
-              step,
-              counts,
+          move(step, true,
               moved ->
                   resize(
                       slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected));
@@ -190,7 +185,7 @@ public final class RowMigration {
     return sizes;
   }
 
-  /// Corrects for counts that are outdated, or unknown before cluster version 3.
+  /// Corrects for counts that are outdated.
   private void resize(BitSet moved, double fill, double expected) {
     double excess = fill <= 1.5 * expected ? 0 : fill / Math.max(1, expected);
     int base = excess > 2 ? moved.cardinality() : stepSlots;
@@ -209,8 +204,8 @@ public final class RowMigration {
   /// Returns the bytes that it has moved.
   ///
   /// @param locksLate whether writers continue for as long as possible
-  /// @param singly gets the rows that have moved one by one
-  private long move(SlotMove move, boolean locksLate, Consumer<SlotMove.Amount> singly) {
+/// @param singly gets the rows that have moved one by one
+  private long move(SlotMove move, boolean locksLate,  Consumer<SlotMove.Amount> singly) {
     try (SqlTransaction transaction = changes.begin()) {
       long began = System.nanoTime();
       BandCopy copy =
@@ -220,11 +215,11 @@ public final class RowMigration {
               coordinator.slots.slotsOf(move.from()),
               bytes -> pause(transaction, bytes));
       SlotMove.Amount moved = SlotMove.Amount.NONE;
-      if (locksLate) {
-        moved = copyAndLock(transaction, move, copy);
-      } else {
-        LeaderBranches.of(transaction).lockSlots(move.slots(), true);
-      }
+if (locksLate) {
+moved = copyAndLock(transaction, move, copy);
+} else {
+LeaderBranches.of(transaction).lockSlots(move.slots(), true);
+}
       moved = moved.plus(transaction.run(0, move::moveRest));
       long copied = copy.finish();
       assert move.slots().stream().allMatch(slot -> coordinator.slots.shardOf(slot) == move.from())

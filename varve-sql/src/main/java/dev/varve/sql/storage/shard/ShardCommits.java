@@ -3,7 +3,6 @@ package dev.varve.sql.storage.shard;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
-import dev.varve.sql.shard.Agenda;
 import dev.varve.sql.shard.ApplyOrder;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.Tick;
@@ -19,23 +18,20 @@ import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Connects a data shard's commits and snapshots to its [ApplyOrder].
 ///
-/// @threads workers, since any method but [#decided] may wait for replication
+/// @threads workers, since any method may wait for replication
 final class ShardCommits implements ApplyOrder.Views<ReadView> {
   final ApplyOrder<ReadView> order;
   private final SqlStore store;
   private final ShardLink link;
   private final Outcomes outcomes;
   private final Runnable askForAgenda;
-  private final Map<Tick, Unnumbered> unnumbered = new ConcurrentHashMap<>();
 
   ShardCommits(SqlStore store, ShardLink link, Runnable askForAgenda) {
     this.store = store;
@@ -66,14 +62,8 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     view.release();
   }
 
-  void follow(Agenda agenda) {
-    awaitUnnumbered();
-    order.follow(agenda);
-  }
-
   /// Waits until the commits that were decided before a tick are applied.
   void reach(Tick tick) {
-    awaitUnnumbered();
     var _ = outcomes.await(order.reach(tick), () -> {});
   }
 
@@ -91,11 +81,6 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
   /// Precedes a validation. Its turn holds back later permits, so no deputy commits until it ends.
   void revoke(Tick through) {
     var _ = outcomes.await(order.revoke(through), () -> {});
-  }
-
-  /// Such an intent may already have committed elsewhere, and no agenda lists it.
-  private void awaitUnnumbered() {
-    unnumbered.values().forEach(vote -> outcomes.await(vote.ended, () -> {}));
   }
 
   /// Throws unless what has been read here may be revealed.
@@ -122,14 +107,6 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
   private Keyspace records() {
     return store.keyspace(SlotMap.KEYSPACE);
-  }
-
-  /// Passes on the outcome of an intent of cluster version 2.
-  void decided(Tick transaction, int code) {
-    Unnumbered vote = unnumbered.get(transaction);
-    if (vote != null) {
-      Outcomes.complete(vote.outcome, code);
-    }
   }
 
   private static SqlException aborted() {
@@ -192,29 +169,21 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       this.reply = reply;
     }
 
-    CompletableFuture<Boolean> register() {
-      return order.prepare(id);
-    }
-
-    void ask() {
-      askForAgenda.run();
-    }
-
     /// Stores an intent and replies. Returns when its batch must be applied, or throws.
-    final void vote(boolean numbered, List<CounterChange> counters, WriteBatch batch) {
+    final void vote(List<CounterChange> counters, WriteBatch batch) {
       List<StoredIntent.Run> runs =
           batch.runs().stream()
               .map(run -> new StoredIntent.Run(run.keyspace(), link.idOf(run), run.entries()))
               .toList();
-      StoredIntent intent = new StoredIntent(numbered, id, counters, runs, batch);
+      StoredIntent intent = new StoredIntent(id, counters, runs, batch);
       WriteBatch record = new WriteBatch().put(records(), intent.key(), intent.encode());
       link.check(batch.delete(records(), intent.key()));
       store.commitRecords(() -> batch.freesSpace() ? record.markFreesSpace() : record);
       promised = true;
-      CompletableFuture<Boolean> outcome = register();
+      CompletableFuture<Boolean> outcome = order.prepare(id);
       link.reached("sql-intent");
       reply.run();
-      boolean committed = outcomes.await(outcome, this::ask);
+      boolean committed = outcomes.await(outcome, askForAgenda);
       link.reached("sql-resolving");
       if (!committed) {
         store.commitRecords(() -> intent.deletion(store.storage));
@@ -265,13 +234,13 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       if (transaction.mayUseReserve()) {
         batch.markFreesSpace();
       }
-      vote(true, CounterChange.of(transaction), batch);
+      vote(CounterChange.of(transaction), batch);
     }
 
     @Override
     public @Nullable PendingBatch promised(WriteBatch batch) {
       return store.tuning.allows(Shortcut.PENDING_BATCHES)
-          ? PendingBatch.of(records(), StoredIntent.key(true, id), batch)
+          ? PendingBatch.of(records(), StoredIntent.key(id), batch)
           : null;
     }
 
@@ -299,48 +268,8 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
 
     @Override
     public void finished(WriteBatch batch) {
-      vote(true, List.of(), batch);
+      vote(List.of(), batch);
       putHorizon(batch);
-    }
-  }
-
-  /// A vote at cluster version 2.
-  final class Unnumbered extends Vote {
-    private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
-
-    Unnumbered(Tick transaction, Runnable reply) {
-      super(transaction, reply);
-    }
-
-    @Override
-    public Intent intent() {
-      return Intent.BATCH;
-    }
-
-    @Override
-    CompletableFuture<Boolean> register() {
-      unnumbered.put(id, this);
-      return outcome;
-    }
-
-    @Override
-    void ask() {
-      outcomes.askAbout(id, outcome);
-    }
-
-    @Override
-    public void finished(WriteBatch batch) {
-      // A later leader must reject the coordinators before one that has moved rows or changed
-      // tables.
-      ShardCoordinator.putGeneration(batch, records(), id.generation());
-      vote(false, List.of(), batch);
-    }
-
-    @Override
-    public void ended() {
-      unnumbered.remove(id);
-      ended.complete(true);
     }
   }
 }

@@ -10,7 +10,6 @@ import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.StoredRuns;
-import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.ShardCoordinator;
@@ -106,10 +105,6 @@ public final class ShardHost {
     }
     long sender = in.number();
     long id = in.number();
-    if (kind == ShardMessage.DECIDE) {
-      commits.decided(new Tick(sender, id), in.code());
-      return CompletableFuture.completedFuture(new byte[] {ShardMessage.DONE});
-    }
     int sequence = in.integer();
     Branch branch;
     CompletableFuture<byte[]> reply;
@@ -122,9 +117,7 @@ public final class ShardHost {
         return LOST;
       }
       reply =
-          kind != ShardMessage.POLL
-              ? branch.run(sequence, kind != ShardMessage.RUN, in)
-              : branch.poll(sequence, in.flag());
+          kind != ShardMessage.POLL ? branch.run(sequence, in) : branch.poll(sequence, in.flag());
     }
     if (reply == null) {
       return LOST;
@@ -143,7 +136,7 @@ public final class ShardHost {
     return runAfter(
             NOTHING,
             () -> {
-              commits.follow(agenda);
+              commits.order.follow(agenda);
               if (commits.order.mustFence()) {
                 commits.confirmReads();
               }
@@ -154,10 +147,9 @@ public final class ShardHost {
 
   private void askForAgenda() {
     new Outcomes(link)
-        .askForAgenda(
-            agenda -> {
-              var _ = follow(agenda);
-            });
+        .askForAgenda(agenda -> {
+          var _ = follow(agenda);
+        });
   }
 
   /// Rejects former coordinators. A new one ends the branches of its predecessors, and the claims
@@ -209,7 +201,8 @@ public final class ShardHost {
   }
 
   private byte[] delivered(Branch branch, byte[] reply) {
-    if (reply[0] == ShardMessage.LOST || (reply[1] & ShardMessage.LIVE) == 0) {
+    MessageReader in = new MessageReader(reply);
+    if (in.code() == ShardMessage.LOST || (in.integer() & ShardMessage.LIVE) == 0) {
       branches.remove(branch.id, branch);
     }
     return reply;
@@ -262,11 +255,10 @@ public final class ShardHost {
     silent.forEach(branch -> question.number(branch.generation).number(branch.id));
     var _ =
         link.send(ShardAccess.LOCAL, question.toBytes())
-            .thenAccept(
-                alive ->
-                    IntStream.range(0, alive.length)
-                        .filter(i -> alive[i] == 0)
-                        .forEach(i -> abort(silent.get(i))));
+            .thenAccept(alive ->
+                IntStream.range(0, alive.length)
+                    .filter(i -> alive[i] == 0)
+                    .forEach(i -> abort(silent.get(i))));
   }
 
   private synchronized void abortOrphans() {

@@ -81,14 +81,10 @@ public final class ShardRepair {
   }
 
   /// Ends the intents in a closed database, as a copy of shard 0 decides them.
-  public static void settle(Store copy, StoredRuns runs, int shard, Store first) {
+  public static void settle(Store copy, StoredRuns runs, Store first) {
     Set<Tick> decided = Decisions.read(first).keySet();
     for (StoredIntent intent : StoredIntent.readAll(() -> copy)) {
-      boolean committed =
-          intent.numbered()
-              ? decided.contains(intent.id())
-              : Decisions.hasUnnumbered(first, shard, intent.id());
-      intent.resolve(() -> copy, runs, committed, copy::write);
+      intent.resolve(() -> copy, runs, decided.contains(intent.id()), copy::write);
     }
   }
 
@@ -112,22 +108,21 @@ public final class ShardRepair {
 
   /// Passes on all rows of a table, in lists that fit in memory.
   private void forEachBatch(Table table, Consumer<List<@Nullable Object[]>> action) {
-    run(
-        context -> {
-          RowCodec codec = new RowCodec();
-          int[] stored = table.storedColumns();
-          try (RowCursor cursor = context.scan(table, stored)) {
-            for (boolean more = cursor.next(); more; ) {
-              List<@Nullable Object[]> rows = new ArrayList<>();
-              for (int bytes = 0; more && bytes < BATCH_BYTES && rows.size() < BATCH_ROWS; ) {
-                rows.add(spread(table, stored, cursor.row()));
-                bytes += codec.encode(table, rows.getLast()).length;
-                more = cursor.next();
-              }
-              action.accept(rows);
-            }
+    run(context -> {
+      RowCodec codec = new RowCodec();
+      int[] stored = table.storedColumns();
+      try (RowCursor cursor = context.scan(table, stored)) {
+        for (boolean more = cursor.next(); more; ) {
+          List<@Nullable Object[]> rows = new ArrayList<>();
+          for (int bytes = 0; more && bytes < BATCH_BYTES && rows.size() < BATCH_ROWS; ) {
+            rows.add(spread(table, stored, cursor.row()));
+            bytes += codec.encode(table, rows.getLast()).length;
+            more = cursor.next();
           }
-        });
+          action.accept(rows);
+        }
+      }
+    });
   }
 
   /// Returns a row with values at some positions, and nulls elsewhere.
@@ -206,15 +201,14 @@ public final class ShardRepair {
   /// Returns whether a table that an earlier catalog spread by slot now gives its rows other slots.
   public boolean isRedistributedSince(ShardRepair earlier) {
     return catalog().distributed().stream()
-        .anyMatch(
-            table -> {
-              Table old = earlier.store.schema().findTable(table.id());
-              Column by = distributionColumn(table);
-              Column before = old == null ? null : distributionColumn(old);
-              return by != null
-                  && before != null
-                  && (by.slot() != before.slot() || !by.type().equals(before.type()));
-            });
+        .anyMatch(table -> {
+          Table old = earlier.store.schema().findTable(table.id());
+          Column by = distributionColumn(table);
+          Column before = old == null ? null : distributionColumn(old);
+          return by != null
+              && before != null
+              && (by.slot() != before.slot() || !by.type().equals(before.type()));
+        });
   }
 
   private static @Nullable Column distributionColumn(Table table) {
@@ -240,11 +234,10 @@ public final class ShardRepair {
   /// Returns a sentence for each way in which [#addRows] could not keep the rows as they were.
   public List<String> losses() {
     List<String> lines = new ArrayList<>(casts);
-    omitted.forEach(
-        (table, each) ->
-            lines.add(
-                "%s rows of the table %s do not fit its present definition and are left out; the first: %s"
-                    .formatted(each.rows, table, each.firstReason)));
+    omitted.forEach((table, each) ->
+        lines.add(
+            "%s rows of the table %s do not fit its present definition and are left out; the first: %s"
+                .formatted(each.rows, table, each.firstReason)));
     return lines;
   }
 
@@ -283,16 +276,15 @@ public final class ShardRepair {
     /// A failed batch is halved until only the rows that cause the failure are left.
     void add(List<@Nullable Object[]> rows) {
       try {
-        run(
-            context -> {
-              RowRules.Rewrite rules =
-                  context
-                      .transaction()
-                      .rows(table, context.schema())
-                      .rules
-                      .restore(changed, old.checks());
-              rows.forEach(row -> add(context, rules, row));
-            });
+        run(context -> {
+          RowRules.Rewrite rules =
+              context
+                  .transaction()
+                  .rows(table, context.schema())
+                  .rules
+                  .restore(changed, old.checks());
+          rows.forEach(row -> add(context, rules, row));
+        });
       } catch (SqlException e) {
         // These codes blame the row. Any other error, such as a full disk, ends the recovery.
         if (!e.code().matches("(22|23|54|P0)...|42846|42P01")) {

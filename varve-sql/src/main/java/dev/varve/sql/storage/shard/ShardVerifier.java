@@ -42,12 +42,7 @@ public final class ShardVerifier {
     }
     List<String> problems = new ArrayList<>(local.problems());
     Set<String> notices = new LinkedHashSet<>(local.notices());
-    long rows = local.rows();
-    if (context.transaction().store().storage.hasVersion4()) {
-      rows += verifyOthers(context, problems, notices);
-    } else {
-      notices.add("not checked: the rows on data shards, until all nodes are upgraded");
-    }
+    long rows = local.rows() + verifyOthers(context, problems, notices);
     return new TableVerifier.Report(
         local.tables(), local.indexes(), rows, problems, List.copyOf(notices));
   }

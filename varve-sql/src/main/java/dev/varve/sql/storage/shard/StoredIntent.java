@@ -24,13 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The changes that a data shard has promised to apply if their commit is decided.
 ///
-/// @param numbered false at cluster version 2, where the id names a transaction
 /// @param counters empty if the batch has the counters
 /// @param runs those that the commit adopts; a decoded batch lacks them
-record StoredIntent(
-    boolean numbered, Tick id, List<CounterChange> counters, List<Run> runs, WriteBatch batch) {
+record StoredIntent(Tick id, List<CounterChange> counters, List<Run> runs, WriteBatch batch) {
   private static final byte PREFIX = 'i';
-  private static final int UNNUMBERED_FORMAT = 1;
   private static final int FORMAT = 2;
   private static final int KEYSPACE = 1;
   private static final int PUT = 2;
@@ -42,21 +39,20 @@ record StoredIntent(
   record Run(Keyspace keyspace, long id, long entries) {}
 
   static List<StoredIntent> readAll(Storage storage) {
+    byte[] prefix = {PREFIX};
+    KeyRange keys = KeyRange.prefix(prefix).intersect(KeyRange.greaterThan(prefix));
     return storage.store().findLayerKeyspace(Storage.LAYER, SlotMap.KEYSPACE).stream()
-        .flatMap(
-            records ->
-                records.entries(KeyRange.prefix(new byte[] {PREFIX}), Integer.MAX_VALUE).stream())
+        .flatMap(records -> records.entries(keys, Integer.MAX_VALUE).stream())
         .map(entry -> decode(storage, entry.value()))
         .toList();
   }
 
   byte[] key() {
-    return key(numbered, id);
+    return key(id);
   }
 
-  static byte[] key(boolean numbered, Tick id) {
-    MessageWriter out = new MessageWriter().code(PREFIX);
-    return (numbered ? id.writeTo(out) : out).toBytes();
+  static byte[] key(Tick id) {
+    return id.writeTo(new MessageWriter().code(PREFIX)).toBytes();
   }
 
   /// Returns the batch that ends an intent which has aborted.
@@ -92,13 +88,11 @@ record StoredIntent(
   }
 
   byte[] encode() {
-    MessageWriter out = id.writeTo(new MessageWriter().code(numbered ? FORMAT : UNNUMBERED_FORMAT));
-    if (numbered) {
-      out.number(counters.size());
-      for (CounterChange change : counters) {
-        out.number(change.space()).number(change.addedRows());
-        out.number(change.lastRowId()).number(change.lastNumber());
-      }
+    MessageWriter out = id.writeTo(new MessageWriter().code(FORMAT));
+    out.number(counters.size());
+    for (CounterChange change : counters) {
+      out.number(change.space()).number(change.addedRows());
+      out.number(change.lastRowId()).number(change.lastNumber());
     }
     runs.forEach(
         run -> select(out, run.keyspace.name()).code(ADOPT).number(run.id).number(run.entries));
@@ -123,14 +117,13 @@ record StoredIntent(
 
   static StoredIntent decode(Storage storage, byte[] stored) {
     MessageReader in = new MessageReader(stored);
-    int format = in.code();
-    if (format != FORMAT && format != UNNUMBERED_FORMAT) {
+    if (in.code() != FORMAT) {
       throw new UsageException(
           "a newer version of Varve prepared a transaction; upgrade this node");
     }
     Tick id = Tick.read(in);
     List<CounterChange> counters = new ArrayList<>();
-    for (int left = format == FORMAT ? in.integer() : 0; left > 0; left--) {
+    for (int left = in.integer(); left > 0; left--) {
       counters.add(new CounterChange(in.integer(), in.number(), in.number(), in.number()));
     }
     WriteBatch batch = new WriteBatch();
@@ -146,7 +139,7 @@ record StoredIntent(
                 requireNonNull(keyspace), range(in.optionalBytes(), in.optionalBytes()));
       }
     }
-    return new StoredIntent(format == FORMAT, id, counters, runs, batch);
+    return new StoredIntent(id, counters, runs, batch);
   }
 
   private static KeyRange range(byte @Nullable [] from, byte @Nullable [] to) {

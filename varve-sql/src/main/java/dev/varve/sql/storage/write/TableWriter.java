@@ -251,7 +251,7 @@ public final class TableWriter implements StatementWriter {
 
   /// Keeps the copies of a reference table in step, since later actions may change a key again.
   private void replicateStep(RowOperation step) {
-    if (remote != null && remote.hasVersion3()) {
+    if (remote != null) {
       replicate(step, null, null);
     }
   }

@@ -100,10 +100,7 @@ public final class VectorInsert {
       }
     }
     TableWriter writer = TableWriter.of(context, table);
-    boolean shippable =
-        Distribution.of(table) != null
-            && !table.space().columnar()
-            && context.transaction().store().storage.hasVersion4();
+    boolean shippable = Distribution.of(table) != null && !table.space().columnar();
     return (shippable || RemoteRows.of(context, table) == null)
             && !writer.isPublished()
             && writer.triggers() == null

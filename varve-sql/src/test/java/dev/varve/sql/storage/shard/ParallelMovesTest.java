@@ -11,7 +11,6 @@ import dev.varve.sql.session.Session;
 import dev.varve.sql.shard.SlotLocks;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.remote.SlotMap;
-import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.LockWaits;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.testing.Samples;
@@ -24,8 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Moves between different shards run at once.
 class ParallelMovesTest {
@@ -42,11 +39,10 @@ class ParallelMovesTest {
     return session;
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("slow")
-  void a_step_keeps_the_change_of_one_that_overtakes_it(boolean numbered) {
-    try (TestShards shards = new TestShards(4, Varve::inMemory, Tuning.STANDARD, numbered)) {
+  void a_step_keeps_the_change_of_one_that_overtakes_it() {
+    try (TestShards shards = new TestShards(4, Varve::inMemory)) {
       Session session = withAccounts(shards);
       AtomicBoolean overtaken = new AtomicBoolean();
       shards.onStep =
@@ -63,11 +59,10 @@ class ParallelMovesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @Test
   @Tag("slow")
-  void no_write_is_lost_while_several_moves_run(boolean numbered) {
-    try (TestShards shards = new TestShards(5, Varve::inMemory, Tuning.STANDARD, numbered)) {
+  void no_write_is_lost_while_several_moves_run() {
+    try (TestShards shards = new TestShards(5, Varve::inMemory)) {
       Session session = withAccounts(shards);
       CompletableFuture<?> moves =
           CompletableFuture.allOf(

@@ -66,53 +66,13 @@ class ShardFailureTest {
   @Tag("slow")
   void rows_and_schema_change_on_all_shards_or_on_none(int victim, String step, String expected) {
     crashDuringCommit(victim, step, expected, true);
-    restart(true);
+    restart();
     crashDuringCommit(victim, step, expected, false);
-    restart(false);
-    crashDuringCommit(victim, step, expected, true);
   }
 
-  private void restart(boolean numbersCommits) {
+  private void restart() {
     shards.close();
-    shards = new TestShards(3, Varve::inMemory, Tuning.STANDARD, numbersCommits);
-  }
-
-  @Test
-  void at_cluster_version_2_a_cut_that_comes_too_late_fails_once() {
-    restart(false);
-    Session session = shards.session();
-    createAccounts(session);
-    run(session, "CREATE TABLE fees (amount int)");
-    Session other = shards.session();
-    for (int round = 0; round < 2; round++) {
-      run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
-      assertEquals(round, number(session, "SELECT count(*) FROM fees"));
-      other.atomically(() -> {
-        add(other, idOn(shards, 1), -1);
-        run(other, "INSERT INTO fees VALUES (1)");
-      });
-      if (round == 0) {
-        assertEquals("40001", failure(() -> total(session)));
-      } else {
-        assertEquals(9_999, total(session));
-      }
-      session.rollback();
-    }
-  }
-
-  @Test
-  void open_transactions_outlast_the_change_to_cluster_version_3() {
-    restart(false);
-    Session session = shards.session();
-    createAccounts(session);
-    run(session, "BEGIN ISOLATION LEVEL REPEATABLE READ");
-    add(session, idOn(shards, 1), 1);
-    shards.numbersCommits = true;
-    run(shards.session(), "INSERT INTO accounts SELECT generate_series(100, 119), 1");
-    add(session, idOn(shards, 2), 1);
-    assertEquals(10_002, total(session));
-    session.commit();
-    assertEquals(10_022, total(session));
+    shards = new TestShards(3, Varve::inMemory);
   }
 
   private void crashDuringCommit(int victim, String step, String expected, boolean changesSchema) {
@@ -189,7 +149,7 @@ class ShardFailureTest {
         new TestShards(
             2,
             () -> Varve.inMemory(StoreOptions.defaults().withMemory(ByteSize.ofBytes(16 << 20))));
-    shards.adoptsRuns = false;
+    shards.rejectsRuns = true;
     Session session = shards.session();
     run(
         session,
@@ -266,19 +226,13 @@ class ShardFailureTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "true, true,",
-    "true, false,",
-    "true, true, KEYED_INTENTS",
-    "true, true, PENDING_BATCHES",
-    "false, true,"
-  })
+  @CsvSource({"true,", "false,", "true, KEYED_INTENTS", "true, PENDING_BATCHES"})
   @Tag("slow")
-  void every_read_sees_the_same_total_while_rows_move(
-      boolean upgraded, boolean pipelines, Shortcut off) throws Exception {
+  void every_read_sees_the_same_total_while_rows_move(boolean pipelines, Shortcut off)
+      throws Exception {
     shards.close();
     Tuning tuning = new Tuning(Map.of(), off == null ? Set.of() : Set.of(off));
-    shards = new TestShards(3, Varve::inMemory, tuning, upgraded);
+    shards = new TestShards(3, Varve::inMemory, tuning);
     shards.pipelines = pipelines;
     createAccounts(shards.session());
     AtomicBoolean stopped = new AtomicBoolean();
@@ -292,7 +246,6 @@ class ShardFailureTest {
         for (int move = 0; move < Samples.size(12, 500); move++) {
           int first = random.nextInt(HashSlots.COUNT - 2000);
           shards.move(first, first + 1999, random.nextInt(3));
-          shards.numbersCommits = upgraded || move >= 6;
         }
       } finally {
         stopped.set(true);

@@ -319,10 +319,9 @@ class ShardForeignKeyTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void a_rewrite_treats_all_copies_alike(boolean numbersCommits) {
-    try (TestShards shards = new TestShards(3, Varve::inMemory, Tuning.STANDARD, numbersCommits)) {
+  @Test
+  void a_rewrite_treats_all_copies_alike() {
+    try (TestShards shards = new TestShards(3, Varve::inMemory)) {
       Scripts.check(
           shards.coordinator(),
 """

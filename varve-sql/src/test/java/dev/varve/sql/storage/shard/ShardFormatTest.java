@@ -11,15 +11,19 @@ import dev.varve.kv.Store;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.CounterChange;
 import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.Keys;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// The stored records of distributed tables match their format page.
 class ShardFormatTest {
@@ -49,22 +53,42 @@ class ShardFormatTest {
       Tick id = new Tick(7, 9);
       Map.of(
               "intent",
-              new StoredIntent(true, id, List.of(new CounterChange(5, -1, 3, 0)), List.of(), batch),
+              new StoredIntent(id, List.of(new CounterChange(5, -1, 3, 0)), List.of(), batch),
               "load",
               new StoredIntent(
-                  true,
-                  id,
-                  List.of(),
-                  List.of(new StoredIntent.Run(rows, 4, 1000)),
-                  new WriteBatch()),
-              "unnumbered",
-              new StoredIntent(false, id, List.of(), List.of(), batch))
-          .forEach(
-              (name, intent) -> {
-                page.require(name, intent.encode());
-                page.require(name, StoredIntent.decode(storage, intent.encode()).encode());
-              });
+                  id, List.of(), List.of(new StoredIntent.Run(rows, 4, 1000)), new WriteBatch()))
+          .forEach((name, intent) -> {
+            page.require(name, intent.encode());
+            page.require(name, StoredIntent.decode(storage, intent.encode()).encode());
+          });
       assertThrows(UsageException.class, () -> StoredIntent.decode(storage, new byte[] {3}));
+    }
+  }
+
+  /// Shard 0 names the last transaction that has committed on each data shard.
+  @ParameterizedTest
+  @CsvSource({"9, true", "8, false"})
+  void an_unnumbered_intent_follows_its_decision(long lastCommitted, boolean applied) {
+    byte[] intent = HexFormat.of().parseHex("010e1201066c736d0202610262030263");
+    page.require("unnumbered", intent);
+    try (TestShards shards = new TestShards(2)) {
+      shards.session().execute("CREATE TABLE t (k int) DISTRIBUTE BY (k)").close();
+      shards.awaitIntents(1);
+      Keyspace decisions = shards.store(0).keyspace(SlotMap.KEYSPACE);
+      Keyspace intents = shards.store(1).keyspace(SlotMap.KEYSPACE);
+      Keyspace rows = shards.store(1).keyspace("lsm");
+      shards.depose(1);
+      shards.depose(0);
+      decisions.put(
+          new byte[] {'d', 2}, new Tick(7, lastCommitted).writeTo(new MessageWriter()).toBytes());
+      intents.put(new byte[] {'i'}, intent);
+      shards.elect(0);
+      shards.elect(1);
+
+      assertEquals(applied, rows.contains(new byte[] {'a'}));
+      assertEquals(List.of(), intents.entries(KeyRange.prefix(new byte[] {'i'}), 1));
+      assertEquals(List.of(), decisions.entries(KeyRange.prefix(new byte[] {'d'}), 1));
+      shards.session().execute("INSERT INTO t SELECT generate_series(1, 20)").close();
     }
   }
 

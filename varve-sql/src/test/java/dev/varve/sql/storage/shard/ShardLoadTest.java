@@ -97,7 +97,7 @@ class ShardLoadTest {
   @CsvSource({"btree, true", "btree, false", "lsm, true", "rbtree, true"})
   @Tag("slow")
   void later_changes_and_open_results_survive_the_commit(String engine, boolean adoptsRuns) {
-    shards.adoptsRuns = adoptsRuns;
+    shards.rejectsRuns = !adoptsRuns;
     List<SortedRun> runs = new CopyOnWriteArrayList<>();
     shards.onNewRun = runs::add;
     beginLoad(engine);

@@ -18,7 +18,6 @@ import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -82,7 +81,7 @@ final class ShardMessageFuzzTest {
   private void fuzzRequest(byte[] request, StatementContext context, FunctionRegistry functions) {
     Consumer<byte[]> fragment = bytes -> FragmentReader.read(bytes, context, functions);
     MessageReader in = new MessageReader(request, context.schema().catalog());
-    var _ = RemoteRows.caller(in);
+    var _ = in.optionalText();
     if (!in.flag() && in.number() > 0 && in.number() != 0 && in.flag()) {
       fuzz(in.bytes(), fragment);
       fuzz(

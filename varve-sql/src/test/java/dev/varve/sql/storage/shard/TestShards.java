@@ -73,17 +73,11 @@ public final class TestShards implements AutoCloseable {
   /// A shard has no disk space for a larger batch in two phases.
   public volatile long batchBytesMax = Long.MAX_VALUE;
 
-  /// False stands for cluster version 2.
-  volatile boolean numbersCommits;
-
   /// Whether batches become visible in the background, as with replication.
   volatile boolean pipelines = true;
 
   /// Decides, by shard, whether a submitted batch exceeds a memory limit.
   volatile IntPredicate rejectsBatch = _ -> false;
-
-  /// Whether commits adopt sorted runs from cluster version 3.
-  volatile boolean adoptsRuns = true;
 
   volatile Consumer<SortedRun> onNewRun = _ -> {};
 
@@ -119,11 +113,6 @@ public final class TestShards implements AutoCloseable {
 
   /// Likewise with a tuning that all shards share.
   public TestShards(int count, Supplier<Store> newStore, Tuning tuning) {
-    this(count, newStore, tuning, true);
-  }
-
-  TestShards(int count, Supplier<Store> newStore, Tuning tuning, boolean numbersCommits) {
-    this.numbersCommits = numbersCommits;
     this.tuning = tuning;
     for (int shard = 0; shard < count; shard++) {
       stores.add(newStore.get());
@@ -412,7 +401,7 @@ public final class TestShards implements AutoCloseable {
 
     Leader open() {
       if (shard != 0) {
-        ShardHost.recover(this);
+        Database.recoverShard(this);
       }
       database = Database.through(this);
       host = shard == 0 ? null : database.hostShard();
@@ -450,11 +439,6 @@ public final class TestShards implements AutoCloseable {
     @Override
     public boolean mayPipeline() {
       return pipelines;
-    }
-
-    @Override
-    public boolean adoptsRuns() {
-      return adoptsRuns && numbersCommits;
     }
 
     @Override
@@ -572,16 +556,6 @@ public final class TestShards implements AutoCloseable {
     }
 
     @Override
-    public boolean hasVersion4() {
-      return numbersCommits;
-    }
-
-    @Override
-    public boolean numbersCommits() {
-      return numbersCommits;
-    }
-
-    @Override
     public synchronized void resign() {
       ended = true;
     }
@@ -625,8 +599,6 @@ public final class TestShards implements AutoCloseable {
     }
     assertTrue(crashed.isDone() || outcome.matches("ok|40001|57P01"), outcome);
     crashed.join();
-    // An intent of cluster version 2 is still in doubt when the upgrade ends.
-    numbersCommits = true;
     elect(victim);
     return outcome;
   }

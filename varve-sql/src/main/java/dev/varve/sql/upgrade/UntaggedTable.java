@@ -1,7 +1,17 @@
-package dev.varve.sql.catalog;
+package dev.varve.sql.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.catalog.Check;
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Deferral;
+import dev.varve.sql.catalog.ForeignKey;
+import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Space;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -12,13 +22,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a table in the untagged form of releases 0.1.0 and 0.1.1.
-final class ReleasedTableRecord {
+final class UntaggedTable {
   /// Added to the engine code of a columnar space.
   private static final int COLUMNAR = 256;
 
   private final ByteBuffer bytes;
 
-  ReleasedTableRecord(byte[] record) {
+  UntaggedTable(byte[] record) {
     bytes = ByteBuffer.wrap(record);
   }
 

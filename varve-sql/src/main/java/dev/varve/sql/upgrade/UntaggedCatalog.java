@@ -1,9 +1,19 @@
-package dev.varve.sql.catalog;
+package dev.varve.sql.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Definition;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Grants;
+import dev.varve.sql.catalog.Namespace;
+import dev.varve.sql.catalog.Privilege;
+import dev.varve.sql.catalog.Securable;
+import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.StoredQuery.Binding;
 import dev.varve.sql.catalog.StoredQuery.BoundColumn;
+import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.View;
 import dev.varve.sql.syntax.Identifiers;
 import dev.varve.sql.type.SqlType;
 import java.nio.ByteBuffer;
@@ -18,22 +28,22 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// Converts the records of format 1 to entries of the schema `public`. See `docs/format/sql.md`.
-public final class ReleasedCatalog {
+final class UntaggedCatalog {
   private record OldView(View view, List<String> dependencies) {}
 
   private final ByteBuffer bytes;
 
-  private ReleasedCatalog(byte[] record) {
+  private UntaggedCatalog(byte[] record) {
     bytes = ByteBuffer.wrap(record);
   }
 
   /// Reads the values of the keys `t`, `v` and `g`.
   ///
   /// @param ids allocates the ids that views did not have
-  public static Catalog read(
+  static List<Entry> read(
       List<byte[]> tables, List<byte[]> views, List<byte[]> grants, IntSupplier ids) {
     Map<String, Grants> grantsByKey = new HashMap<>();
-    grants.stream().map(ReleasedCatalog::new).forEach(in -> in.readGrants(grantsByKey));
+    grants.stream().map(UntaggedCatalog::new).forEach(in -> in.readGrants(grantsByKey));
     Map<String, Definition> byName = new HashMap<>();
     List<Entry> entries = new ArrayList<>();
     entries.add(
@@ -43,19 +53,19 @@ public final class ReleasedCatalog {
                     .getOrDefault("s", Grants.NONE)
                     .grant(Securable.SCHEMA, Grants.PUBLIC, Set.of(Privilege.USAGE))));
     for (byte[] record : tables) {
-      Table table = TableCodec.decode(record);
+      Table table = new UntaggedTable(record).table();
       byName.put(table.name(), table);
       entries.add(entry(table, grantsByKey.getOrDefault("t" + table.id(), Grants.NONE)));
     }
     List<OldView> old = new ArrayList<>();
-    views.forEach(record -> old.add(new ReleasedCatalog(record).view(ids.getAsInt())));
+    views.forEach(record -> old.add(new UntaggedCatalog(record).view(ids.getAsInt())));
     old.forEach(each -> byName.put(each.view.name(), each.view));
     for (OldView each : old) {
       entries.add(
           entry(
               bound(each, byName), grantsByKey.getOrDefault("v" + each.view.name(), Grants.NONE)));
     }
-    return Catalog.of(entries);
+    return entries;
   }
 
   private static Entry entry(Definition definition, Grants grants) {

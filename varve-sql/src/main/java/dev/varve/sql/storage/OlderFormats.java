@@ -1,0 +1,23 @@
+package dev.varve.sql.storage;
+
+import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.type.SqlType;
+import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Presents data that the upgrade has not converted in today's form. That is the data of a
+/// read-only store, of a follower before its leader's upgrade, and of prepared transactions.
+public interface OlderFormats {
+  /// Returns a store's catalog, whatever its format is.
+  ///
+  /// @param ids allocates the ids that the format lacks
+  Catalog catalog(CatalogRecords records, IntSupplier ids);
+
+  /// Decodes an entry of the catalog format 2.
+  Entry entry(byte[] record, LongFunction<@Nullable SqlType> types);
+
+  /// Converts the header of a segment that has another format, or throws if that is unknown.
+  byte[] segment(byte[] header);
+}
