@@ -40,6 +40,10 @@ public final class ChangedRows implements AutoCloseable {
   private @Nullable SortedSet<byte[]> next = new TreeSet<>(Arrays::compareUnsigned);
   private long nextBytes;
 
+  // What [#forEach] has passed on since the last [#advance].
+  private long passedRows;
+  private long passedBytes;
+
   public ChangedRows(SqlStore store, Space space) {
     this(store, space, Keys.all(space), 1);
   }
@@ -86,6 +90,8 @@ public final class ChangedRows implements AutoCloseable {
 
   /// Moves on to the latest state, and returns an upper bound of the rows that have changed.
   public long advance() {
+    passedRows = 0;
+    passedBytes = 0;
     synchronized (store) {
       store.pipeline.drain();
       ReadView latest = store.view();
@@ -113,9 +119,21 @@ public final class ChangedRows implements AutoCloseable {
   public void forEach(boolean later, Runnable check, BiConsumer<byte[], byte[]> action) {
     try (Entries rows = differences(later, check)) {
       while (rows.next()) {
+        passedRows++;
+        passedBytes += rows.value().length();
         action.accept(rows.key(), rows.value().toArray());
       }
     }
+  }
+
+  /// Returns the number of rows that [#forEach] has passed on since the last [#advance].
+  public long passedRows() {
+    return passedRows;
+  }
+
+  /// Returns the size of those rows.
+  public long passedBytes() {
+    return passedBytes;
   }
 
   /// Returns all rows of the latest snapshot.

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.MergedEntries;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;

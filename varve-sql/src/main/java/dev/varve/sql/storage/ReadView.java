@@ -11,7 +11,6 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.shard.Sequencer;
-import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
@@ -141,10 +140,10 @@ public final class ReadView {
     StagedCommit above = staged.isEmpty() ? null : staged.get(space);
     return above == null
         ? stored(space, range, reverse)
-        : MergedEntries.of(
-            stored(space, range, reverse),
-            above.writes.scan(atSnapshot(above.staging), range, reverse, Integer.MAX_VALUE),
-            reverse);
+        : stored(space, range, reverse)
+            .overlay(
+                above.writes.scan(atSnapshot(above.staging), range, reverse, Integer.MAX_VALUE),
+                reverse);
   }
 
   private Entries stored(Space space, KeyRange range, boolean reverse) {

@@ -297,7 +297,8 @@ final class SeriesCommit {
       changes.removeHeader(segment);
     }
     try (SeriesEntries rows =
-        new SeriesEntries(view, span, false).overlay(writes.scan(span, false, Integer.MAX_VALUE))) {
+        new SeriesEntries(view, span, false)
+            .overlay(writes.scan(span, false, Integer.MAX_VALUE), false)) {
       SegmentChanges.rewrite(
           store,
           table,

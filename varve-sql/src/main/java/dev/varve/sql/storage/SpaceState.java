@@ -8,7 +8,6 @@ import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
-import dev.varve.sql.storage.column.MergedEntries;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Bands;
@@ -283,7 +282,7 @@ public final class SpaceState extends SharedSpace {
       return stored(range, reverse);
     }
     WriteScan writes = commit.scan(range, reverse);
-    return MergedEntries.of(stored(range, reverse), writes, reverse);
+    return stored(range, reverse).overlay(writes, reverse);
   }
 
   private Entries stored(KeyRange range, boolean reverse) {

@@ -1,5 +1,9 @@
 package dev.varve.sql.txn;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The keys that one transaction has written or locked in a range, in order.
@@ -12,4 +16,28 @@ public interface WriteScan extends AutoCloseable {
 
   @Override
   void close();
+
+  /// Returns a scan of writes that every statement sees, and that needs no closing.
+  ///
+  /// @param keys acts as [#next]
+  /// @param value gives that of the current key, or null for a deletion
+  static WriteScan of(Supplier<byte @Nullable []> keys, Function<byte[], byte @Nullable []> value) {
+    return new WriteScan() {
+      private byte @Nullable [] key;
+
+      @Override
+      public byte @Nullable [] next() {
+        key = keys.get();
+        return key;
+      }
+
+      @Override
+      public WriteSet.Version version() {
+        return new WriteSet.Version(value.apply(requireNonNull(key)), 0, 0, -1, null);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
 }

@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.RangeEstimate;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.row.ScanCursor;
 import dev.varve.sql.storage.row.SpaceView;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +43,13 @@ record BorrowedView(Borrowing borrowing, KeyspaceView stored, KeyspaceView sourc
   }
 
   Cursor cursor(KeyRange range, Runnable afterClose) {
-    return new BorrowedCursor(this, range.intersect(Keys.all(borrowing.copy)), afterClose);
+    BorrowedScans scans = new BorrowedScans(this, range.intersect(Keys.all(borrowing.copy)));
+    return new ScanCursor(
+        scans,
+        () -> {
+          scans.close();
+          afterClose.run();
+        });
   }
 
   /// The two sides overlap more and more as the copy is filled, so this takes the larger.

@@ -8,6 +8,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.row.Entries;
+import dev.varve.sql.storage.row.MergedEntries;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.row.ZoneBound;
@@ -75,8 +76,8 @@ public final class SeriesEntries implements ColumnScan.BySegment {
     segments = view.segments();
   }
 
-  /// Lays writes over the rows, before the first is read.
-  public SeriesEntries overlay(WriteScan writes) {
+  @Override
+  public SeriesEntries overlay(WriteScan writes, boolean reverse) {
     loose = new MergedEntries(loose, writes, reverse, true);
     return this;
   }

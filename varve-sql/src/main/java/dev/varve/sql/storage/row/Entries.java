@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.Cursor;
+import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.type.ColumnVector;
 import java.util.Iterator;
 import java.util.function.Predicate;
@@ -43,6 +44,11 @@ public interface Entries extends AutoCloseable {
     return -1;
   }
 
+  /// Lays writes over the entries, before the first is read.
+  default Entries overlay(WriteScan writes, boolean reverse) {
+    return new MergedEntries(this, writes, reverse, false);
+  }
+
   /// Estimates the memory of what the stream has read ahead.
   default long memoryBytes() {
     return 0;
@@ -55,10 +61,17 @@ public interface Entries extends AutoCloseable {
   final class Stored implements Entries {
     public final Cursor cursor;
     private final boolean reverse;
+    private final byte @Nullable [] from;
     private boolean started;
     private boolean valid;
 
     public Stored(Cursor cursor, boolean reverse) {
+      this(cursor, null, reverse);
+    }
+
+    /// Starts at a key or the next one, unless it is null.
+    public Stored(Cursor cursor, byte @Nullable [] from, boolean reverse) {
+      this.from = from;
       this.cursor = cursor;
       this.reverse = reverse;
     }
@@ -69,7 +82,11 @@ public interface Entries extends AutoCloseable {
         valid = reverse ? cursor.previous() : cursor.next();
       } else if (!started) {
         started = true;
-        valid = reverse ? cursor.seekToLast() : cursor.seekToFirst();
+        if (from == null) {
+          valid = reverse ? cursor.seekToLast() : cursor.seekToFirst();
+        } else {
+          valid = reverse ? cursor.seekForPrevious(from) : cursor.seek(from);
+        }
       }
       return valid;
     }

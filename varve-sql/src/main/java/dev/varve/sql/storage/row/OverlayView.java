@@ -1,11 +1,15 @@
 package dev.varve.sql.storage.row;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.RangeEstimate;
+import dev.varve.sql.txn.WriteScan;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -62,7 +66,23 @@ public record OverlayView(
       }
     }
     Cursor cursor = stored.cursor(range);
-    return within.isEmpty() ? cursor : new OverlayCursor(cursor, within);
+    if (within.isEmpty()) {
+      return cursor;
+    }
+    return new ScanCursor(
+        (from, reverse) ->
+            new Entries.Stored(cursor, from, reverse).overlay(scan(within, from, reverse), reverse),
+        cursor::close);
+  }
+
+  private static WriteScan scan(
+      NavigableMap<byte[], Optional<byte[]>> writes, byte @Nullable [] from, boolean reverse) {
+    var ordered = reverse ? writes.descendingMap() : writes;
+    Iterator<byte[]> keys =
+        (from == null ? ordered : ordered.tailMap(from, true)).keySet().iterator();
+    return WriteScan.of(
+        () -> keys.hasNext() ? keys.next() : null,
+        key -> requireNonNull(writes.get(key)).orElse(null));
   }
 
   @Override

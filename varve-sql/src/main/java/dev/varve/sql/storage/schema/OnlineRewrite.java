@@ -11,6 +11,7 @@ import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;
+import dev.varve.sql.storage.transfer.CatchUp;
 import java.util.BitSet;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -29,10 +30,6 @@ record OnlineRewrite(
     Table to,
     BitSet changed,
     UnaryOperator<@Nullable Object[]> convert) {
-  private static final int LAST_ROUND_ROWS = 500;
-
-  /// Writers that are faster than the copy must wait in the end.
-  private static final int ROUNDS_MAX = 10;
 
   /// @param copy copies all rows with an editor
   /// @param exclude keeps writers out
@@ -47,10 +44,9 @@ record OnlineRewrite(
       report("copying rows");
       transact(changes.after(), context -> copy.accept(new SchemaEditor(context)));
       report("copying changes");
-      int rounds = 0;
-      do {
-        transaction.session().patiently(() -> source.awaitEarlierWriters(transaction));
-      } while (catchUp(changes) > LAST_ROUND_ROWS && ++rounds < ROUNDS_MAX);
+      CatchUp.outwaitWriters(
+          () -> transaction.session().patiently(() -> source.awaitEarlierWriters(transaction)),
+          () -> CatchUp.approach(() -> catchUp(changes), () -> {}));
       exclude.run();
       var _ = catchUp(changes);
     }
@@ -65,9 +61,8 @@ record OnlineRewrite(
   }
 
   /// All old rows go first, so that a unique value can pass from one row to another.
-  private long catchUp(ChangedRows changes) {
-    long count = changes.advance();
-    if (count > 0) {
+  private CatchUp.Round catchUp(ChangedRows changes) {
+    if (changes.advance() > 0) {
       transact(
           changes.after(),
           context -> {
@@ -89,7 +84,7 @@ record OnlineRewrite(
                     editor.store(to, rules, key, converted(context, rules, rows, stored)));
           });
     }
-    return count;
+    return new CatchUp.Round(changes.passedRows(), changes.passedBytes());
   }
 
   private @Nullable Object[] converted(

@@ -10,7 +10,7 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowOperation;
 import dev.varve.sql.storage.row.Bands;
-import dev.varve.sql.storage.transfer.BandConversion;
+import dev.varve.sql.storage.transfer.CatchUp;
 import dev.varve.sql.storage.transfer.Departure;
 import dev.varve.sql.txn.LockMode;
 import java.util.BitSet;
@@ -54,7 +54,7 @@ final class BandCopy {
       // Another transaction may have left staged writes, which the commit would have to apply.
       transaction.run(0, this::seal);
     }
-    boolean many = copyRounds();
+    boolean many = CatchUp.approach(this::copyRound, this::sealRound);
     failed = false;
     return many;
   }
@@ -64,25 +64,19 @@ final class BandCopy {
     return failed;
   }
 
-  private boolean copyRounds() {
-    for (long before = Long.MAX_VALUE; ; ) {
-      long rowsBefore = rows;
-      long bytesBefore = bytes;
-      while (transaction.run(0, this::relay)) {
-        report();
-      }
-      if (rows - rowsBefore <= BandConversion.LAST_ROUND_ROWS
-          && bytes - bytesBefore <= RemoteRows.MESSAGE_BYTES) {
-        return before != Long.MAX_VALUE;
-      }
+  private CatchUp.Round copyRound() {
+    long rowsBefore = rows;
+    long bytesBefore = bytes;
+    while (transaction.run(0, this::relay)) {
       report();
-      transaction.run(0, this::seal);
-      sealed = true;
-      if (!BandConversion.gains(before, bytes - bytesBefore)) {
-        return true;
-      }
-      before = bytes - bytesBefore;
     }
+    return new CatchUp.Round(rows - rowsBefore, bytes - bytesBefore);
+  }
+
+  private void sealRound() {
+    report();
+    transaction.run(0, this::seal);
+    sealed = true;
   }
 
   private void report() {

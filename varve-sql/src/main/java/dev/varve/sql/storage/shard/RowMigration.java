@@ -8,6 +8,7 @@ import dev.varve.sql.storage.remote.LeaderBranches;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.Bands;
+import dev.varve.sql.storage.transfer.CatchUp;
 import dev.varve.sql.storage.transfer.Departure;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;
@@ -39,9 +40,6 @@ public final class RowMigration {
 
   /// A step waits for open transactions this many times as long as its copy has taken.
   private static final int PATIENCE = 10;
-
-  /// Writers that always leave many changes to copy must wait in the end.
-  private static final int WRITER_WAITS_MAX = 3;
 
   /// Sets the speed of a copy for which no writer waits.
   public interface Pacer {
@@ -151,7 +149,9 @@ public final class RowMigration {
       slots.and(counted);
       double expected = known.trim(slots);
       long bytes =
-          move(step, true,
+          move(
+              step,
+              true,
               moved ->
                   resize(
                       slots, known.fill(moved.rows(), moved.bytes(), moved.skipped()), expected));
@@ -204,8 +204,8 @@ public final class RowMigration {
   /// Returns the bytes that it has moved.
   ///
   /// @param locksLate whether writers continue for as long as possible
-/// @param singly gets the rows that have moved one by one
-  private long move(SlotMove move, boolean locksLate,  Consumer<SlotMove.Amount> singly) {
+  /// @param singly gets the rows that have moved one by one
+  private long move(SlotMove move, boolean locksLate, Consumer<SlotMove.Amount> singly) {
     try (SqlTransaction transaction = changes.begin()) {
       long began = System.nanoTime();
       BandCopy copy =
@@ -215,11 +215,11 @@ public final class RowMigration {
               coordinator.slots.slotsOf(move.from()),
               bytes -> pause(transaction, bytes));
       SlotMove.Amount moved = SlotMove.Amount.NONE;
-if (locksLate) {
-moved = copyAndLock(transaction, move, copy);
-} else {
-LeaderBranches.of(transaction).lockSlots(move.slots(), true);
-}
+      if (locksLate) {
+        moved = copyAndLock(transaction, move, copy);
+      } else {
+        LeaderBranches.of(transaction).lockSlots(move.slots(), true);
+      }
       moved = moved.plus(transaction.run(0, move::moveRest));
       long copied = copy.finish();
       assert move.slots().stream().allMatch(slot -> coordinator.slots.shardOf(slot) == move.from())
@@ -249,11 +249,7 @@ LeaderBranches.of(transaction).lockSlots(move.slots(), true);
           coordinator.link.reached("sql-copied");
         }
         if (hasBands()) {
-          // The transactions that it waits for can commit any amount of changes.
-          int waits = 0;
-          do {
-            branches.awaitWriters(move.slots());
-          } while (copy.approach() && ++waits < WRITER_WAITS_MAX);
+          CatchUp.outwaitWriters(() -> branches.awaitWriters(move.slots()), copy::approach);
         }
         branches.lockSlots(move.slots(), true);
         return moved;

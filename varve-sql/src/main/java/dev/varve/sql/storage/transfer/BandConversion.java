@@ -15,8 +15,6 @@ import java.util.List;
 ///
 /// @threads the transaction's
 public final class BandConversion implements Participant {
-  /// After a round of at most this many rows, the next is short enough for writers to wait.
-  public static final int LAST_ROUND_ROWS = 256;
 
   private final Table from;
   private final Table to;
@@ -36,22 +34,9 @@ public final class BandConversion implements Participant {
         : transaction.join(Role.TRANSFERS, new BandConversion(transaction, from, to));
   }
 
-  /// Returns whether another round is worthwhile, given the sizes of the last two. Writers that are
-  /// about as fast as the copy must wait in the end.
-  public static boolean gains(long before, long last) {
-    return last < before - before / 4;
-  }
-
   /// Copies until few changes are left.
   public void approach(StatementContext context) {
-    long before = Long.MAX_VALUE;
-    for (long rows = copyRound(context); rows > LAST_ROUND_ROWS; rows = copyRound(context)) {
-      context.transaction().sealEarly();
-      if (!gains(before, rows)) {
-        return;
-      }
-      before = rows;
-    }
+    var _ = CatchUp.approach(() -> copyRound(context), context.transaction()::sealEarly);
   }
 
   /// Copies the last changes. The transaction has locked the table.
@@ -60,11 +45,11 @@ public final class BandConversion implements Participant {
     feed.close();
   }
 
-  private long copyRound(StatementContext context) {
+  private CatchUp.Round copyRound(StatementContext context) {
     TableRows rows = context.transaction().rows(to, context.schema());
     feed.startRound(List.of(from));
-    long count = 0;
-    for (RowFeed.Part part = feed.next(); part != null; part = feed.next(), count++) {
+    CatchUp.Round round = CatchUp.Round.EMPTY;
+    for (RowFeed.Part part = feed.next(); part != null; part = feed.next()) {
       context.checkCancelled();
       byte[] stored = part.rows().value().toArray();
       Object[] row = RowCodec.decode(from, stored);
@@ -74,8 +59,9 @@ public final class BandConversion implements Participant {
               ? rows.key(row, old)
               : Bands.rowKey(to, Bands.rowId(from.space(), old), row);
       Arrival.change(context, rows, part.adds(), key, stored, row);
+      round = round.plus(1, stored.length);
     }
-    return count;
+    return round;
   }
 
   @Override

@@ -1,14 +1,14 @@
-package dev.varve.sql.storage.column;
+package dev.varve.sql.storage.row;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
-import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.txn.Appended;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;
 import org.jspecify.annotations.Nullable;
 
-/// Stored entries, overlaid with writes that are not stored with them yet.
+/// Stored entries, overlaid with writes that are not stored with them: those of a transaction, of a
+/// staged or pending commit, or of a template's copy.
 public final class MergedEntries implements Entries {
   private static final byte[] DELETED = {};
 
@@ -23,8 +23,10 @@ public final class MergedEntries implements Entries {
   private boolean storedValid;
   private boolean storedUsed = true;
 
+  /// Merges two scans in the same direction.
+  ///
   /// @param showsDeletions whether a deletion becomes an entry with an empty value
-  MergedEntries(Entries stored, WriteScan writes, boolean reverse, boolean showsDeletions) {
+  public MergedEntries(Entries stored, WriteScan writes, boolean reverse, boolean showsDeletions) {
     this.stored = stored;
     this.writes = writes;
     this.reverse = reverse;
@@ -35,16 +37,11 @@ public final class MergedEntries implements Entries {
   public static Entries of(
       Entries stored, WriteSet writes, KeyRange range, boolean reverse, int statement) {
     Appended appended = writes.appended;
-    return of(
-        appended == null ? stored : of(stored, appended.scan(range, reverse, statement), reverse),
-        writes.scan(range, reverse, statement),
-        reverse);
-  }
-
-  public static Entries of(Entries stored, WriteScan writes, boolean reverse) {
-    return stored instanceof SeriesEntries series
-        ? series.overlay(writes)
-        : new MergedEntries(stored, writes, reverse, false);
+    Entries below =
+        appended == null
+            ? stored
+            : stored.overlay(appended.scan(range, reverse, statement), reverse);
+    return below.overlay(writes.scan(range, reverse, statement), reverse);
   }
 
   @Override
