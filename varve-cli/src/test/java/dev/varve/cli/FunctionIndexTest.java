@@ -28,13 +28,7 @@ final class FunctionIndexTest {
   /// Only the planner and sync call these.
   private static final Set<String> INTERNAL =
       Set.of(
-          "first_local_time",
-          "last_local_time",
-          "is_in_sample",
-          "XML_IS_DOCUMENT",
-          "pg_array_element",
-          "pg_array_position",
-          "sync_receive");
+          "first_local_time", "last_local_time", "is_in_sample", "XML_IS_DOCUMENT", "sync_receive");
 
   @Test
   void the_index_has_every_function() throws IOException {

@@ -17,18 +17,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Cuts the power before each change of a file during a store's first opening.
+/// Cuts the power before each change of a file while the layers of a store are upgraded.
 final class InterruptedUpgradeTest {
   private static final Path STORE = Path.of("/store");
 
@@ -134,37 +134,39 @@ final class InterruptedUpgradeTest {
   /// Checks each state that a power cut can leave, and expects the catalog of a whole upgrade.
   private static void interrupt(Path fixture, Check check) throws Exception {
     MemoryFileSystem disk = Release.load(fixture, STORE);
-    List<MemoryFileSystem> images = Collections.synchronizedList(new ArrayList<>());
+    // Recovery yields a prefix of the commits, so images with one last commit have the same data.
+    Map<Long, MemoryFileSystem> images = new ConcurrentSkipListMap<>();
     CrashImage.Mode[] modes = CrashImage.Mode.values();
+    AtomicBoolean upgrading = new AtomicBoolean();
     FileSystem watched =
         new FaultFileSystem(
             disk,
             operation -> {
-              if (operation.kind().changes()) {
-                images.add(disk.crash(new CrashImage(0, CrashImage.Mode.ALL)));
-                images.add(
-                    disk.crash(
-                        new CrashImage(operation.index(), modes[images.size() % modes.length])));
+              if (upgrading.get() && operation.kind().changes()) {
+                CrashImage.Mode damage = modes[(int) (operation.index() % modes.length)];
+                for (CrashImage.Mode mode : List.of(CrashImage.Mode.ALL, damage)) {
+                  MemoryFileSystem image = disk.crash(new CrashImage(operation.index(), mode));
+                  try (Store recovered = open(image)) {
+                    images.putIfAbsent(recovered.lastSequence(), image);
+                  }
+                }
               }
             });
     Map<Integer, String> catalog;
-    List<MemoryFileSystem> during;
-    try (Standalone first = new Standalone(open(watched))) {
-      during = List.copyOf(images);
-      catalog = catalogOf(first.database().store());
+    Store upgraded = open(watched);
+    upgrading.set(true);
+    try (Standalone _ = new Standalone(upgraded)) {
+      upgrading.set(false);
+      catalog = catalogOf(upgraded);
     }
-    // Recovery yields a prefix of the commits, so images with one last commit have the same data.
-    Set<Long> seen = new HashSet<>();
-    for (MemoryFileSystem image : during) {
+    assertTrue(images.size() >= 3, "the upgrade was not interrupted");
+    for (MemoryFileSystem image : images.values()) {
       try (Store store = open(image)) {
-        if (seen.add(store.lastSequence())) {
-          assertEquals(List.of(), problems(store));
-          assertEquals(catalog, catalogOf(store));
-          check.run(store);
-        }
+        assertEquals(List.of(), problems(store));
+        assertEquals(catalog, catalogOf(store));
+        check.run(store);
       }
     }
-    assertTrue(seen.size() >= 3, "the upgrade was not interrupted");
   }
 
   private static List<String> problems(Store store) {

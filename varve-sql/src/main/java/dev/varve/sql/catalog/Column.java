@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param autoIncrement whether this is a serial, identity or `AUTO_INCREMENT` column
 /// @param slot the column's field in stored rows, which other columns never reuse
 /// @param missing the value, as text, in rows written before the column was added
-/// @param notNullName the name of the `NOT NULL` constraint; null in tables of a release
+/// @param notNullName the name of the `NOT NULL` constraint; null if it has the default name
 /// @param generatedSql the expression of a generated column
 /// @param sequenceId the sequence whose next value is the default, or 0. An auto-increment column
 ///   without one uses its table's counter.

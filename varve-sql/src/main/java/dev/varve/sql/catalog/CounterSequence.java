@@ -5,8 +5,8 @@ import dev.varve.sql.syntax.Parser;
 import org.jspecify.annotations.Nullable;
 
 /// The sequence that the system tables show for a column that uses its table's counter: an
-/// `AUTO_INCREMENT` column, or a serial column of a release. A dump declares it as an identity, and
-/// so keeps its position. It has no entry, so statements can only read it and move it forward.
+/// `AUTO_INCREMENT` column, or an upgraded serial column. A dump declares it as an identity, and so
+/// keeps its position. It has no entry, so statements can only read it and move it forward.
 public record CounterSequence(Entry entry, Table table, Column column) {
   /// Returns null unless the entry is a table with such a column.
   public static @Nullable CounterSequence of(Entry entry) {

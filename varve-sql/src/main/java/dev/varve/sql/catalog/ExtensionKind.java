@@ -69,8 +69,7 @@ public enum ExtensionKind {
     return Stream.of(values()).filter(kind -> name.matches(kind.members())).findAny().orElse(null);
   }
 
-  /// Returns whether the extension's names were free in a release, so that a database can have its
-  /// own objects with those names.
+  /// Returns whether a database can have its own objects with the extension's names.
   public boolean isRecent() {
     return this == HSTORE || this == LTREE || this == UNACCENT || compareTo(CUBE) >= 0;
   }

@@ -41,7 +41,7 @@ public record Index(
 
   /// The statement or clause that declared an index.
   public enum Origin {
-    /// A release, which did not record it. A unique index then also counts as a constraint.
+    /// Not recorded in an upgraded table. A unique index then also counts as a constraint.
     UNKNOWN,
     /// `CREATE INDEX`.
     INDEX,

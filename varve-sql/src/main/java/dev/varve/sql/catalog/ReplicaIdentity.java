@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kind the letter in `pg_class.relreplident`
 /// @param index the key that has these columns, if there is one
 public record ReplicaIdentity(char kind, @Nullable Index index) {
-  /// The part of a table's [Hints] that holds its choice, so that older releases can ignore it.
+  /// The part of a table's [Hints] that holds its choice.
   static final String PART = "r";
 
   static final String NAME = "identity";

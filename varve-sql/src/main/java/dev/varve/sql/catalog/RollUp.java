@@ -16,10 +16,6 @@ import org.jspecify.annotations.Nullable;
 /// @param finer the id of the state of the roll-up that its query reads, or 0 if it reads the
 ///   source
 public record RollUp(int view, int source, int finer) {
-  /// Creates the mark of a roll-up that reads its source directly.
-  public RollUp(int view, int source) {
-    this(view, source, 0);
-  }
 
   /// Returns the id of the table whose expired rows the roll-up keeps counting.
   public int input() {

@@ -53,7 +53,7 @@ record DdlContext(
     FunctionRegistry functions,
     Persistence persistence,
     @Nullable Namespace enclosing) {
-  /// The system tables of release 0.1.1, which no relation can hide.
+  /// The system tables that no relation can hide.
   private static final Pattern RESERVED_NAME =
       Pattern.compile(
           "pg_(class|attribute|attrdef|index|constraint|type|namespace|am|database|settings|tables"

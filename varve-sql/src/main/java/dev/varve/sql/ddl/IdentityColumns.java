@@ -18,7 +18,7 @@ import java.util.Optional;
 
 /// Defines and alters the serial, identity and `AUTO_INCREMENT` columns of a draft.
 ///
-/// The first two own a sequence. `AUTO_INCREMENT`, and all three in tables of a release, use the
+/// The first two own a sequence. `AUTO_INCREMENT`, and all three in upgraded tables, use the
 /// table's counter.
 record IdentityColumns(TableDraft draft) {
   private SequenceDefinitions sequences() {

@@ -58,7 +58,7 @@ record RollUpDefinitions(DdlContext ddl) {
   void create(Entry view, Map<String, String> options) {
     RollUpPlan plan = RollUpPlan.of(ddl.schema(), ddl.functions(), view);
     RollUp.requireOrdinary(plan.source());
-    // A dump holds what an earlier release has accepted.
+    // A dump holds a roll-up that exists, so it must load.
     if (!ddl.statement().settings().restoresDump()) {
       plan.requireFitForLateRows();
     }
@@ -151,8 +151,7 @@ record RollUpDefinitions(DdlContext ddl) {
     return ddl.newName(namespace, name);
   }
 
-  /// The suffix is random, because the dump of an earlier release has both the old state table and
-  /// a new one.
+  /// The suffix is random, because a dump can have both the old state table and a new one.
   private String freeName(Entry view) {
     String stem =
         view.name()

@@ -39,7 +39,7 @@ final class BuiltinIndex {
     return Collections.unmodifiableSet(FOUND.keySet());
   }
 
-  /// Returns whether only groups that release 0.2 lacked have a name.
+  /// Returns whether a name is only in the groups that yield to a user's own objects.
   static boolean isRecent(String name) {
     List<FunctionGroup> groups = GROUPS.get(name);
     return groups != null

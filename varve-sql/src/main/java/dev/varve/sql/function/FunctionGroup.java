@@ -47,7 +47,6 @@ enum FunctionGroup {
   TS_QUERYING("textsearch.TsQueryingFunctions"),
   TRIGRAM("trigram.TrigramFunctions"),
   RANGE("range.RangeFunctions"),
-  LIST_TEXT("text.ListTextFunctions"),
   SHAPE_OVERLAP("postgis.ShapeFunctions", "addOverlap"),
   HSTORE("hstore.HstoreFunctions"),
   UNACCENT("unaccent.UnaccentFunctions"),

@@ -51,7 +51,7 @@ public final class FunctionRegistry {
   }
 
   /// Adds a function or an overload. Its results are converted to the declared type. It takes
-  /// precedence over built-in functions that are newer than release 0.1.1.
+  /// precedence over the built-in functions that are not [reserved][ReservedFunctions].
   public synchronized void register(String name, ScalarFunction function) {
     String key = name.toLowerCase(Locale.ROOT);
     List<ScalarFunction> overloads = new ArrayList<>(added.getOrDefault(key, List.of()));
@@ -66,7 +66,7 @@ public final class FunctionRegistry {
   }
 
   /// Adds a function of one of Varve's own modules, under a new name in lower case. Like other
-  /// built-in functions that are newer than release 0.1.1, it yields to an application's function.
+  /// built-in functions that are not reserved, it yields to an application's function.
   public void registerBuiltIn(String name, ScalarFunction function) {
     provided.put(name, List.of(guarded(name, function)));
   }
@@ -82,22 +82,21 @@ public final class FunctionRegistry {
   }
 
   /// Adds a plugin's functions, and returns their sorted names. A name must not be that of another
-  /// added function, or of a scalar function of release 0.1.1.
+  /// added function, or of a reserved scalar function.
   public synchronized Set<String> addPlugin(FunctionPlugin plugin) {
     String owner = plugin.name();
     Set<String> names = new TreeSet<>();
     try {
       checkName(owner, "[a-z0-9_-]+");
-      plugin.addFunctions(
-          (name, function) -> {
-            checkName(name, "[a-z_][a-z0-9_]*");
-            if (names.add(name) && (added.containsKey(name) || ReservedFunctions.isScalar(name))) {
-              throw new SqlException(
-                  SqlState.DUPLICATE_FUNCTION, "function " + name + " already exists");
-            }
-            register(name, function);
-            pluginOf.put(name, owner);
-          });
+      plugin.addFunctions((name, function) -> {
+        checkName(name, "[a-z_][a-z0-9_]*");
+        if (names.add(name) && (added.containsKey(name) || ReservedFunctions.isScalar(name))) {
+          throw new SqlException(
+              SqlState.DUPLICATE_FUNCTION, "function " + name + " already exists");
+        }
+        register(name, function);
+        pluginOf.put(name, owner);
+      });
     } catch (RuntimeException | LinkageError e) {
       throw new SqlException(
           SqlState.EXTERNAL_ROUTINE_EXCEPTION,

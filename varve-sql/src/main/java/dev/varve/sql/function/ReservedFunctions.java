@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The built-in functions of release 0.1.1, which an application cannot replace.
+/// The built-in functions that an application cannot replace.
 ///
 /// Never add to these lists: an application may already have a function of the same name as a later
 /// built-in one, and must keep working.
@@ -59,7 +59,7 @@ final class ReservedFunctions {
           make_timestamp(integer,integer,integer,integer,integer,double) md5(text) minute(timestamp)
           mod(integer,integer) mod(bigint,bigint) mod(decimal,decimal) mod(double,double)
           month(timestamp) now() nullif(null,null) obj_description(bigint,null) octet_length(text)
-          octet_length(bytes) pg_array_element(text,bigint) pg_array_position(text,bigint)
+          octet_length(bytes)
           pg_encoding_to_char(bigint) pg_get_constraintdef(bigint,boolean)
           pg_get_expr(text,bigint,boolean) pg_get_indexdef(bigint,bigint,boolean)
           pg_get_userbyid(bigint) pg_get_viewdef(bigint,boolean) pg_is_in_recovery()

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A column belongs to a path, and in a recording also to a kind of value, so the order of messages
 /// and fields can decide its name but never its contents. A column that belongs to no path yet,
-/// because a user or an earlier release has created it, is found by its name.
+/// because it was created without a mapping, is found by its name.
 final class Layout {
   /// The columns that a payload's fields leave for Varve's own.
   private static final int RESERVED_COLUMNS = 8;

@@ -46,7 +46,7 @@ public final class Locations {
   private Locations() {}
 
   /// Throws a [UsageException] with the right form if the location is a mistake. A store that
-  /// exists there is accepted, because releases created stores under such names.
+  /// exists there is accepted.
   public static void check(String location) {
     String remedy = remedy(location, File.separatorChar == '\\');
     if (!remedy.isEmpty() && !new File(location, "CATALOG").isFile()) {

@@ -138,8 +138,7 @@ final class OpenDatabases {
     }
   }
 
-  /// Earlier releases read `postgresql:` and `pg:` as the start of a directory's name, so such a
-  /// directory takes precedence.
+  /// An existing directory whose name starts with `postgresql:` or `pg:` takes precedence.
   private static boolean hasPrefix(String url, String prefix) {
     return url.startsWith(prefix)
         && !new File(url.substring(VarveDriver.PREFIX.length()).split("[?;]", 2)[0]).isDirectory();

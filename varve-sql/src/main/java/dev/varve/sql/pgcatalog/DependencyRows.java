@@ -208,7 +208,7 @@ final class DependencyRows {
   }
 
   /// Covers the names that a stored text does not record: those of routines, and those without a
-  /// cast from 0.3.0 and earlier.
+  /// cast in an upgraded definition.
   private void onNamedObject(Address value, SqlType type, String sql) {
     if (!(type.definition() instanceof ObjectIdType kind)
         || entry.references().stream()

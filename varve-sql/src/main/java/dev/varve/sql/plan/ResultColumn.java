@@ -17,13 +17,9 @@ public record ResultColumn(
     long tableOid,
     int columnNumber,
     String baseName) {
-  /// Creates a column without its place in a table.
-  public ResultColumn(String name, SqlType type, String table, boolean nullable, int tableId) {
-    this(name, type, table, nullable, tableId, 0, 0, "");
-  }
 
-  /// Creates a column without the id of a table.
+  /// Creates a column without its place in a table.
   public ResultColumn(String name, SqlType type, String table, boolean nullable) {
-    this(name, type, table, nullable, 0);
+    this(name, type, table, nullable, 0, 0, 0, "");
   }
 }

@@ -221,13 +221,7 @@ public sealed interface Ddl extends Statement {
       List<Name> columns,
       Source query,
       Map<String, String> options)
-      implements Ddl {
-    /// Creates the statement without options.
-    public CreateView(
-        Name name, boolean orReplace, boolean ifNotExists, List<Name> columns, Source query) {
-      this(name, orReplace, ifNotExists, columns, query, Map.of());
-    }
-  }
+      implements Ddl {}
 
   /// The kinds of schema object.
   enum ObjectKind {

@@ -19,7 +19,7 @@ public record TypeName(
     boolean array,
     int position,
     @Nullable Name collation) {
-  /// PostgreSQL's types that release 0.2 lacked. A user's type or table of such a name comes first.
+  /// PostgreSQL's types that yield to a user's type or table of the same name.
   public static final Set<String> YIELDING =
       Set.of(
           "box",

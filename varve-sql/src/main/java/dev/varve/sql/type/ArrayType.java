@@ -243,7 +243,7 @@ sealed class ArrayType extends DataType permits NumberListType {
         : null;
   }
 
-  /// Releases stored the arrays of a recording as JSON, and their queries must keep working.
+  /// The JSON operators and functions accept an array, such as one in a recording.
   @Override
   public @Nullable Conversion to(SqlType target) {
     return target.isJson()

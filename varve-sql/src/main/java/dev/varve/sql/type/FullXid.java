@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A transaction id with its epoch, which is unsigned.
 public record FullXid(long id) implements Datum {
-  /// The type `xid8`. Release 0.3.0 took it for `bigint`, so it converts to that implicitly, and
-  /// applications receive a number.
+  /// The type `xid8`. It converts to `bigint` implicitly, and applications receive a number.
   public static final SqlType TYPE = new Type().type();
 
   @Override

@@ -287,8 +287,8 @@ final class ExplicitText {
     if (pattern instanceof Expr.Literal(String text, int _)
         && spans.places().containsKey(pattern)
         && (!values.containsKey(expr) || type(operands.getFirst()).isString())
-        && !Regex.withFormerMeaning(text).equals(text)) {
-      replace(span(pattern), "'" + Regex.withFormerMeaning(text).replace("'", "''") + "'");
+        && !Regex.orJava(text).equals(text)) {
+      replace(span(pattern), "'" + Regex.orJava(text).replace("'", "''") + "'");
     }
   }
 

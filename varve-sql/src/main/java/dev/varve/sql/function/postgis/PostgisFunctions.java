@@ -123,7 +123,7 @@ final class PostgisFunctions {
         TableFunction.rows("srid int, srtext text, proj4text text", PostgisFunctions::systems));
   }
 
-  /// Without the data set the extension can still be installed, as in release 0.2.
+  /// Without the data set the extension can still be installed.
   private static Iterator<?> systems(Arguments a) {
     if (!CoordinateSystems.isAvailable()) {
       a.context()
@@ -136,11 +136,10 @@ final class PostgisFunctions {
     a.context().chargeScratch(TEXTS_BYTES);
     Map<Integer, String> texts = CoordinateSystems.readTexts();
     return CoordinateSystems.all().entrySet().stream()
-        .map(
-            each ->
-                Arrays.<@Nullable Object>asList(
-                        (long) each.getKey(), texts.get(each.getKey()), each.getValue())
-                    .toArray())
+        .map(each ->
+            Arrays.<@Nullable Object>asList(
+                    (long) each.getKey(), texts.get(each.getKey()), each.getValue())
+                .toArray())
         .iterator();
   }
 

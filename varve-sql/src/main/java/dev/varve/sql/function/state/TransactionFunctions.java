@@ -21,7 +21,7 @@ final class TransactionFunctions {
 
   static void addTo(Builtins f) {
 
-    // The ids in columns of release 0.3.0 are of the type bigint.
+    // Applications also keep these ids in columns of the type bigint.
     f.add("txid_status pg_xact_status(bigint) text", TransactionFunctions::status, VOLATILE);
     f.add("pg_xact_status(xid8) text", TransactionFunctions::status, VOLATILE);
     f.add("pg_visible_in_snapshot(bigint, pg_snapshot) bool", TransactionFunctions::isVisible);
@@ -54,11 +54,8 @@ final class TransactionFunctions {
           a -> value.apply(SnapshotType.Value.of(a.text(0)).max()));
       f.add(
           type + "_xip(" + type + ") " + xid,
-          TableFunction.values(
-              a ->
-                  SnapshotType.Value.of(a.text(0)).running().stream()
-                      .map(value::apply)
-                      .iterator()));
+          TableFunction.values(a ->
+              SnapshotType.Value.of(a.text(0)).running().stream().map(value::apply).iterator()));
       f.add(
           prefix + "_visible_in_snapshot(" + xid + ", " + type + ") bool",
           TransactionFunctions::isVisible);

@@ -52,7 +52,7 @@ record Collating(Binder binder, Scope scope) {
   private Scalar apply(Scalar value, Collation collation) {
     Collation present = Collation.of(value.type());
     SqlType type = value.type();
-    // Release 0.1.1 accepted these collations on a value of any type.
+    // Stored definitions can have these collations on a value of any type.
     if (collation.isByCodePoint()
         && (present == null ? type.kind() != SqlType.Kind.NULL : present.isByCodePoint())) {
       return value;

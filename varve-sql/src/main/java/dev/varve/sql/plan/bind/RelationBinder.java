@@ -222,8 +222,7 @@ record RelationBinder(Binder binder) {
         names);
   }
 
-  /// Keeps the column types of a view that an earlier release created, in which some expressions
-  /// had another type.
+  /// Keeps the stored column types of a view, even if an expression now has another type.
   private static Relation withTypesOf(View view, Relation rows) {
     List<Var> columns = new ArrayList<>(rows.columns());
     List<Var> converted = new ArrayList<>();

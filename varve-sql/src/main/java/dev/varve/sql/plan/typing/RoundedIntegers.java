@@ -13,7 +13,8 @@ import java.util.function.Function;
 
 /// Accepts a rounded integer where only an integer fits, as in `substr(s, floor(n / 2))`.
 ///
-/// As in PostgreSQL, such a result is a float or a `numeric`. In release 0.1.1 it was an integer.
+/// As in PostgreSQL, such a result is a float or a `numeric`. Stored definitions use it as an
+/// integer.
 public final class RoundedIntegers {
   private static final Set<String> FUNCTIONS =
       Set.of("ceil", "ceiling", "floor", "round", "sign", "trunc");

@@ -8,8 +8,8 @@ import dev.varve.sql.type.textsearch.TsQueryType;
 import dev.varve.sql.type.textsearch.TsVectorType;
 import java.util.List;
 
-/// The rules for search operators that overloads cannot express. Release 0.1 gave some of their
-/// symbols another meaning for the same operands.
+/// The rules for search operators that overloads cannot express. Some of their symbols have a
+/// second meaning for the same operands.
 public final class SearchOperators {
   private SearchOperators() {}
 
@@ -41,11 +41,10 @@ public final class SearchOperators {
   private static boolean joinsVectors(List<Scalar> operands) {
     return operands.stream().anyMatch(each -> each.type().kind() == SqlType.Kind.VECTOR)
         && operands.stream()
-            .allMatch(
-                each ->
-                    each instanceof Scalar.Constant(String text, SqlType _)
-                        ? text.strip().startsWith("[") && text.strip().endsWith("]")
-                        : each.type().kind() == SqlType.Kind.VECTOR
-                            || each.type().kind() == SqlType.Kind.NULL);
+            .allMatch(each ->
+                each instanceof Scalar.Constant(String text, SqlType _)
+                    ? text.strip().startsWith("[") && text.strip().endsWith("]")
+                    : each.type().kind() == SqlType.Kind.VECTOR
+                        || each.type().kind() == SqlType.Kind.NULL);
   }
 }

@@ -94,7 +94,7 @@ public final class SessionLiterals {
     } catch (NeedsSession _) {
       Integer position = positions.get(literal);
       if (position != null && position == STORED) {
-        // Only a view of a release without time zones has such a literal.
+        // Only an upgraded view has such a literal.
         return new Scalar.Constant(Casts.cast(text, type), type);
       }
       if (session == null || text == null) {

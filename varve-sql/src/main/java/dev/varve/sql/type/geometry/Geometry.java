@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A value of type `geometry`.
 ///
-/// In release 0.1, `geometry` was a name of `point`. A value that was converted from a `point` is
-/// therefore *plain*: it keeps that type's text, Java class and distance in three dimensions, and
-/// fits any SRID.
+/// A value that was converted from a `point` is *plain*: it keeps that type's text, Java class and
+/// distance in three dimensions, and fits any SRID.
 ///
 /// @threads safe; instances are immutable
 public final class Geometry implements Datum {

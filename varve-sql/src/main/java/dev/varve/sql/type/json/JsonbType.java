@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// `jsonb`, with values of the class [Jsonb]. Applications receive them as [Json].
 ///
-/// Release 0.1 treated `jsonb` as another name of `json`, so each converts implicitly to the other.
+/// `json` and `jsonb` convert implicitly to each other.
 public final class JsonbType extends DataType {
   public static final SqlType JSONB = new JsonbType().type();
 

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import org.jspecify.annotations.Nullable;
 
-/// A pattern in Java's syntax that a release up to 0.4.0 has stored. The upgrade gives it a prefix.
+/// A pattern in Java's syntax, which starts with a prefix.
 final class JavaRegex extends Regex {
   private static final Pattern POSIX_CLASS =
       Pattern.compile("(?<=\\[[^\\]]{0,99}|:\\])\\[:([a-z])([a-z]{4,5}):\\]");

@@ -54,9 +54,8 @@ public abstract sealed class Regex permits PosixRegex, JavaRegex {
     }
   }
 
-  /// Returns a pattern of a release up to 0.4.0 in a form that keeps its meaning. Those releases
-  /// gave a pattern Java's meaning if PostgreSQL would reject it.
-  public static String withFormerMeaning(String pattern) {
+  /// Gives a pattern Java's syntax if only that accepts it.
+  public static String orJava(String pattern) {
     try {
       new RegexParser(pattern, Flags.DEFAULT).standard().parse();
       return pattern;
