@@ -14,6 +14,7 @@ import dev.varve.cluster.net.ClusterKey;
 import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.net.Lane;
 import dev.varve.cluster.net.Network;
+import dev.varve.cluster.net.OtherProtocols;
 import dev.varve.cluster.net.TimeLimits;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -55,9 +56,13 @@ final class NetworkTest {
   }
 
   private Network network(UUID cluster) {
+    return network(new Identity(cluster, _ -> {}));
+  }
+
+  private Network network(Identity identity) {
     return new Network(
         KEY,
-        new Identity(cluster, _ -> {}),
+        identity,
         new TimeLimits(Duration.ofSeconds(1)),
         _ -> new Address(Nodes.HOST, proxy.port()));
   }
@@ -106,6 +111,21 @@ final class NetworkTest {
     proxy.bytesPerSecond = 10_000;
     assertArrayEquals(
         SMALL, client.call(address, Lane.LOG, "drop", new byte[17_000], LIMIT).join());
+  }
+
+  @Test
+  void another_protocol_reaches_no_service_even_from_the_other_site() throws Exception {
+    server.handleOthers("open", CompletableFuture::completedFuture);
+    try (Network older = network(OtherProtocols.identity(CLUSTER, Identity.PROTOCOL - 1))) {
+      for (Lane lane : List.of(Lane.CALLS, Lane.SITE)) {
+        for (String service : List.of("echo", "open")) {
+          var call = older.call(address, lane, service, SMALL, Nodes.PATIENCE);
+          String error = assertThrows(CompletionException.class, call::join).getMessage();
+          assertTrue(error.contains("older release of Varve; stop it"), error);
+        }
+      }
+    }
+    assertEquals(List.of(), served);
   }
 
   @Test

@@ -8,8 +8,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /// Finds the rows that are away from their keys although no migration is moving their slots. That
-/// follows a cancellation, a restore, the first distribution of a table, and a move by release
-/// 0.2.0.
+/// follows a cancellation, a restore, the first distribution of a table, and an upgrade.
 ///
 /// Their migrations have the id 0 and are not stored. They move no keys.
 public final class Strays {

@@ -68,17 +68,6 @@ final class ConnectionTest {
   }
 
   @Test
-  void a_peer_of_version_1_gets_neither_parts_nor_signals() {
-    byte[] large = new Frame(1, StringValue.of("x".repeat(100_000))).encode();
-    sender.askToWait();
-    sender.send(large);
-    wire.runPendingTasks();
-    assertEquals(
-        List.of(large.length),
-        wire.outboundMessages().stream().map(each -> ((ByteBuf) each).readableBytes()).toList());
-  }
-
-  @Test
   void malformed_frames_are_errors_of_the_connection() {
     assertThrows(
         IOException.class, () -> receiver().read(frame(64, Frame.BYTES_MAX + 1, new byte[9])));

@@ -57,11 +57,10 @@ final class ReplicatedRunsTest {
       leader.load();
       try (ShardStore follower = open(watched)) {
         images.clear();
-        leader.log.forEach(
-            entry -> {
-              follow(follower, entry);
-              follower.store().sync();
-            });
+        leader.log.forEach(entry -> {
+          follow(follower, entry);
+          follower.store().sync();
+        });
         assertEquals(checksum(leader.data), checksum(follower));
         assertTrue(follower.runs().chunks().isEmpty());
       }
@@ -149,7 +148,9 @@ final class ReplicatedRunsTest {
       Storage storage = leader.data::store;
       MessageWriter intent =
           new MessageWriter().raw(HexFormat.of().parseHex("020e120001066c736d05"));
-      storage.keyspace("shards").put(new byte[] {'i'}, intent.number(id).number(500).toBytes());
+      storage
+          .keyspace("shards")
+          .put(HexFormat.of().parseHex("690e12"), intent.number(id).number(500).toBytes());
       assertEquals(List.of(), leader.data.runs().abandoned());
       try (SortedRun offline = ReplicatedRuns.rebuild(storage.store(), leader.rows, id);
           SortedRun again = new OutgoingRun(leader.data, leader.rows, id)) {

@@ -67,7 +67,7 @@ class CatalogTest {
   /// FROM public.a WHERE EXISTS (SELECT 1 FROM b WHERE k = n)`, the view `w` of `v`, and grants to
   /// `ann`: `SELECT` on `w`, `INSERT` on `b` and `CREATE`.
   @Test
-  void a_released_catalog_is_converted_by_its_first_schema_change() throws IOException {
+  void a_released_catalog_is_converted_at_its_first_opening() throws IOException {
     try (Store store = Varve.inMemory();
         InputStream records = getClass().getResourceAsStream("released-catalog.hex")) {
       for (String line : new String(records.readAllBytes(), UTF_8).lines().toList()) {
@@ -81,7 +81,7 @@ class CatalogTest {
         assertEquals("2", run(as(database, "ann"), "SELECT * FROM w"));
         check(database, "BEGIN\nDROP VIEW w\nROLLBACK");
       }
-      assertEquals("cghlrtvx", keyKinds(store));
+      assertEquals("cehlrx", keyKinds(store));
       try (Database database = Database.on(store)) {
         run(as(database, "ann"), "CREATE TABLE own (n INT)");
       }
