@@ -332,7 +332,7 @@ public record Table(
   }
 
   /// Returns a copy with other indexes.
-public Table withIndexes(List<Index> value) {
+  public Table withIndexes(List<Index> value) {
     return new Table(
         id,
         name,

@@ -75,7 +75,7 @@ public final class DefaultTables {
         }
         first = end + 1;
       }
-      return ranges;
+      return List.copyOf(ranges);
     }
 
     private void addColumnar(Keyspace catalog, Set<Integer> ids) {

@@ -81,10 +81,9 @@ public final class RowRules {
   final int[] separable;
 
   final Table table;
-  
-/// A unique index that cannot find its keys until it is rebuilt, if there is one.
-private final @Nullable Index uncheckable;
 
+  /// A unique index that cannot find its keys until it is rebuilt, if there is one.
+  private final @Nullable Index uncheckable;
 
   /// The position of the time if the table has a TTL, or -1.
   public final int expiringColumn;

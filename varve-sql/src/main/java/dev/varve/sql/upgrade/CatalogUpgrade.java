@@ -1,5 +1,7 @@
 package dev.varve.sql.upgrade;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
@@ -95,7 +97,9 @@ final class CatalogUpgrade {
   private static Catalog readTagged(Map<Integer, byte[]> records) {
     Catalog catalog = Catalog.of(EntryCodec.decodeAll(records, CatalogUpgrade::decode));
     for (Entry sequence :
-        SerialGrants.of(catalog, id -> peek(records.get(id), in -> in.flag(USERS_ARE_GRANTED)))) {
+        SerialGrants.of(
+            catalog,
+            id -> peek(requireNonNull(records.get(id)), in -> in.flag(USERS_ARE_GRANTED)))) {
       catalog = catalog.with(sequence.id(), sequence);
     }
     return catalog.committed();

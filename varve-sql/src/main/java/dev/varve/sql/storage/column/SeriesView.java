@@ -250,7 +250,7 @@ public final class SeriesView implements Segment.Source {
       }
     }
     pieces.add(rest);
-    return pieces;
+    return List.copyOf(pieces);
   }
 
   /// Returns the recorded size of all segments and loose entries.

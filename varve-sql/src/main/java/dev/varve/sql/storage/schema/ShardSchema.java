@@ -155,7 +155,8 @@ public final class ShardSchema {
     Map<Integer, @Nullable Entry> changes = new TreeMap<>();
     if (all) {
       before.entries().forEach(entry -> changes.put(entry.id(), null));
-      EntryCodec.decodeAll(records, EntryCodec::decode).forEach(entry -> changes.put(entry.id(), entry));
+      EntryCodec.decodeAll(records, EntryCodec::decode)
+          .forEach(entry -> changes.put(entry.id(), entry));
     } else {
       records.forEach((id, bytes) ->
           changes.put(

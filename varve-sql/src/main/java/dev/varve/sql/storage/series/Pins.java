@@ -194,6 +194,6 @@ public record Pins(StatementContext context) implements PinAccess {
     for (ByteBuffer in = Records.open(stored, VERSION); in.hasRemaining(); ) {
       ranges.add(new Range(in.getLong(), in.getLong()));
     }
-    return ranges;
+    return List.copyOf(ranges);
   }
 }
