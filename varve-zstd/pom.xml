@@ -10,12 +10,16 @@
   </parent>
   <artifactId>varve-zstd</artifactId>
   <name>Varve Zstandard</name>
-  <description>Compression of blocks with Zstandard, in pure Java.</description>
+  <description>Compression of blocks with Zstandard, through its native library.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -27,12 +31,6 @@
       <groupId>dev.varve</groupId>
       <artifactId>varve-core</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- The reference, to read what this module writes and the other way round. -->
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -73,7 +71,7 @@
               <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.zstd</argument>
-                <argument>dev.varve.core</argument>
+                <argument>dev.varve.core,com.github.luben.zstd_jni</argument>
               </arguments>
             </configuration>
           </execution>

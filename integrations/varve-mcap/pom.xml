@@ -19,11 +19,6 @@
       <artifactId>varve-sql</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.github.luben</groupId>
-      <artifactId>zstd-jni</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>dev.varve</groupId>
       <artifactId>varve-zstd</artifactId>
     </dependency>

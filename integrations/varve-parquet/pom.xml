@@ -23,7 +23,7 @@
       <artifactId>varve-zstd</artifactId>
     </dependency>
     <dependency>
-      <!-- Apache Parquet without Hadoop. PageCodecs replaces its native and Unsafe codecs. -->
+      <!-- Apache Parquet without Hadoop. PageCodecs replaces its codecs, and varve-zstd has the newer zstd-jni. -->
       <groupId>blue.strategic.parquet</groupId>
       <artifactId>parquet-floor</artifactId>
       <version>2.4</version>

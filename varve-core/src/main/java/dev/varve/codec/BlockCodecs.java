@@ -1,8 +1,10 @@
 package dev.varve.codec;
 
 import dev.varve.kv.BlockCompression;
+import dev.varve.kv.UsageException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +32,26 @@ public final class BlockCodecs {
     /** One of each number, to decompress with. */
     static final Map<Integer, BlockCodec> DECODERS = new HashMap<>();
 
-    static {
-      ServiceLoader.load(BlockCodec.class, BlockCodec.class.getClassLoader()).stream()
-          .forEach(
-              provider -> {
-                BlockCodec codec = provider.get();
-                if (codec.id() > LZ4) {
-                  MAKERS.putIfAbsent(codec.id(), provider);
-                  DECODERS.putIfAbsent(codec.id(), codec);
-                }
-              });
+    /// Why a provider could not be created, such as its native library, or null.
+    static final @Nullable String FAILURE = load();
+
+    private static @Nullable String load() {
+      try {
+        for (ServiceLoader.Provider<BlockCodec> provider :
+            ServiceLoader.load(BlockCodec.class, BlockCodec.class.getClassLoader()).stream()
+                .toList()) {
+          BlockCodec codec = provider.get();
+          if (codec.id() > LZ4) {
+            MAKERS.putIfAbsent(codec.id(), provider);
+            DECODERS.putIfAbsent(codec.id(), codec);
+          }
+        }
+        return null;
+      } catch (ServiceConfigurationError e) {
+        return e.getCause() instanceof UsageException known
+            ? known.getMessage()
+            : e.getMessage() + ": " + e.getCause();
+      }
     }
 
     private Provided() {}
@@ -95,6 +107,9 @@ public final class BlockCodecs {
 
   /// What to do where there is no codec of that number.
   public static String remedy(int id) {
+    if (id == ZSTD && Provided.FAILURE != null) {
+      return Provided.FAILURE;
+    }
     return id == ZSTD
         ? "add the module varve-zstd (dev.varve:varve-zstd) to the class path or module path"
         : "use the version of Varve that wrote it, or a newer one";

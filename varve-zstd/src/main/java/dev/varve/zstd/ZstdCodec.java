@@ -1,25 +1,34 @@
 package dev.varve.zstd;
 
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
 import dev.varve.codec.BlockCodec;
+import dev.varve.codec.BlockCodecs;
 import java.util.Objects;
 
-/// Zstandard: blocks that are a good deal smaller than with LZ4, for more time. Each block is a
-/// frame that any decoder of the format reads.
+/// Compresses each block into one Zstandard frame, without a checksum. It decompresses any series
+/// of frames that needs no dictionary.
+///
+/// Each call creates and frees its native context, because a codec is never closed.
+///
+/// @threads safe
 public final class ZstdCodec implements BlockCodec {
-  /** The number that stands for it in files. */
-  private static final int ID = 2;
+  private static final int LEVEL = 3;
 
-  /** The least that stands for a whole block: a header and one byte that is repeated. */
+  /// The most that a block within a frame expands to.
+  private static final int BLOCK_BYTES_MAX = 128 << 10;
+
+  /// The shortest such block: a header and one byte that is repeated.
   private static final int BLOCK_BYTES_MIN = 4;
 
-  private final FrameEncoder encoder = new FrameEncoder();
-
-  /// A codec with buffers of its own.
-  public ZstdCodec() {}
+  /// Loads the native library, so that a failure comes before any write.
+  public ZstdCodec() {
+    NativeLibrary.load();
+  }
 
   @Override
   public int id() {
-    return ID;
+    return BlockCodecs.ZSTD;
   }
 
   @Override
@@ -29,8 +38,7 @@ public final class ZstdCodec implements BlockCodec {
 
   @Override
   public int compressedSizeMax(int length) {
-    long blocks = length / FrameEncoder.BLOCK_BYTES_MAX + 1L;
-    long size = FrameEncoder.HEADER_BYTES_MAX + blocks * FrameEncoder.BLOCK_HEADER_BYTES + length;
+    long size = Zstd.compressBound(length);
     if (size > Integer.MAX_VALUE - 16) {
       throw new IllegalArgumentException(length + " bytes are too many for one block");
     }
@@ -39,14 +47,16 @@ public final class ZstdCodec implements BlockCodec {
 
   @Override
   public int compress(byte[] source, int offset, int length, byte[] target, int targetOffset) {
+    int capacity = compressedSizeMax(length);
     Objects.checkFromIndexSize(offset, length, source.length);
-    Objects.checkFromIndexSize(targetOffset, compressedSizeMax(length), target.length);
-    return encoder.encode(source, offset, length, target, targetOffset);
+    Objects.checkFromIndexSize(targetOffset, capacity, target.length);
+    return (int)
+        Zstd.compressByteArray(target, targetOffset, capacity, source, offset, length, LEVEL);
   }
 
   @Override
   public boolean canHold(int compressed, int length) {
-    return length <= (compressed / BLOCK_BYTES_MIN + 1L) * FrameEncoder.BLOCK_BYTES_MAX;
+    return length <= (compressed / BLOCK_BYTES_MIN + 1L) * BLOCK_BYTES_MAX;
   }
 
   @Override
@@ -54,10 +64,10 @@ public final class ZstdCodec implements BlockCodec {
       byte[] source, int offset, int length, byte[] target, int targetOffset, int targetLength) {
     Objects.checkFromIndexSize(offset, length, source.length);
     Objects.checkFromIndexSize(targetOffset, targetLength, target.length);
-    try (DecoderTables tables = DecoderTables.take()) {
-      new FrameDecoder(tables, source, offset, length, target, targetOffset, targetLength).decode();
-      return true;
-    } catch (MalformedException _) {
+    try {
+      return Zstd.decompressByteArray(target, targetOffset, targetLength, source, offset, length)
+          == targetLength;
+    } catch (ZstdException _) {
       return false;
     }
   }

@@ -1,8 +1,6 @@
-/// Zstandard for blocks: [ZstdCodec], which a store finds by itself.
-///
-/// @source Collet and Kucherawy, Zstandard Compression and the application/zstd Media Type, RFC
-///   8878. The code is our own; the decoder takes what any encoder of the format makes, but for
-///   dictionaries and checksums, and is total
+/// Zstandard through the reference library: [ZstdCodec] for blocks, which a store finds as a
+/// service, and [ZstdStream] for files. The native library is loaded when either is first created,
+/// so an application that never meets Zstandard gets no warning about native access.
 @NullMarked
 package dev.varve.zstd;
 

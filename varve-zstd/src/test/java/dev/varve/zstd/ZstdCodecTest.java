@@ -7,12 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.luben.zstd.Zstd;
-import com.sun.management.ThreadMXBean;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -122,14 +121,22 @@ final class ZstdCodecTest {
   }
 
   @Test
-  void its_frames_are_about_as_small_as_the_references() {
-    SplittableRandom random = new SplittableRandom(8);
-    for (int shape = 2; shape < SHAPES; shape++) {
-      byte[] bytes = bytes(random, shape, 64 << 10);
-      int own = compressed(bytes).length;
-      int theirs = Zstd.compress(bytes, 3).length;
-      String what = "shape " + shape + ": " + own + " beside " + theirs;
-      assertTrue(own <= theirs * 1.2, what);
+  void frames_that_releases_stored_are_read() {
+    // Their encoder wrote one segment with a length of four bytes, which the library never does.
+    String[] frames = {
+      "28b52ffda014000000a10000afcd1d7b39a820e2f465b9a16a9e786e4f450980",
+      "28b52ffda0c800000045000008fd015401002bc4",
+      "28b52ffda0c8000000cd020002c70a07a14b07e3d40033ed9bb6ac7e619473a68001f5d27c9494a70358826c64385ca078c405965753671d5b011228101206390f10906807291c5612deee14cb801bcd602e220898f3a11b973636ce9a9b8d8eae09b8210c",
+      "28b52ffda0c8000000a5040074086a0001cca6b0760035454778e88640ed5ecfa668ec3fc2be21ce8f8178a6a8a0ea3d5a58091b585e6e448497b05cb13e7d7f871d6e524477610de72c2411ac636c30059a70c6f91e61f9ed1b498332ce6c1b546cbc70bbb1fa6b85cb90a3c9048b7b301bc923d84b4265e9f28f0dc458a714f2b0f85cc3f02214acd841470e77c9f2d558a36d630300dc75759336458aea0c",
+      "28b52ffda0c8000000dd0400120c242731535b03709f2f8e12a09d6b09172f470fafbf11dd59cb68937e208665b34fb418f1cca82077aa93df77bf11a5690d26cf7b207ea0f0fb2f3ca2a2f0d9fa645db2dbed11005cec5425fa95cedb97f42deba91771dc7984cbac911f18083247a299d55b0b12dac3825682531cce23950c935bcce0dc7c763968648469bf508301bcc0e695236df30abfddd6dcd5ff010200a32a781f0066",
+      "28b52ffda0c80000007d020022840e15511b3d40adda20b9e0d9de29f29fc83f9a1786653366c7cf63f0f4fcc344ffe4a56fc8901fa851dfac4d42311c9b2c6242790d65a0f8656d0a0820d0f346a111603444431a9686699a9001",
+    };
+    for (int shape = 0; shape < SHAPES; shape++) {
+      byte[] frame = HexFormat.of().parseHex(frames[shape]);
+      byte[] expected = bytes(new SplittableRandom(shape), shape, shape == 0 ? 20 : 200);
+      byte[] decoded = new byte[expected.length];
+      assertTrue(codec.decompress(frame, 0, frame.length, decoded, 0, decoded.length));
+      assertArrayEquals(expected, decoded);
     }
   }
 
@@ -211,27 +218,5 @@ final class ZstdCodecTest {
     assertTrue(found instanceof ZstdCodec, () -> String.valueOf(found));
     assertTrue(BlockCodecs.forWriting(BlockCodecs.ZSTD) != found, "a writer has its own");
     assertEquals("zstd", found.name());
-  }
-
-  @Test
-  void decoding_reuses_its_tables() {
-    StringBuilder text = new StringBuilder();
-    for (int i = 0; text.length() < 4096; i++) {
-      text.append("sensor ").append(i * i * 7919).append(';');
-    }
-    byte[] plain = text.toString().getBytes(java.nio.charset.StandardCharsets.UTF_8);
-    ZstdCodec zstd = new ZstdCodec();
-    byte[] frame = new byte[zstd.compressedSizeMax(plain.length)];
-    int length = zstd.compress(plain, 0, plain.length, frame, 0);
-    byte[] decoded = new byte[plain.length];
-    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    long allocated = 0;
-    for (int i = 0; i < 3; i++) {
-      long before = threads.getCurrentThreadAllocatedBytes();
-      assertTrue(zstd.decompress(frame, 0, length, decoded, 0, decoded.length));
-      allocated = threads.getCurrentThreadAllocatedBytes() - before;
-    }
-    assertArrayEquals(plain, decoded);
-    assertTrue(allocated < 640, allocated + " bytes");
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.github.luben.zstd.Zstd;
 import dev.varve.Varve;
 import dev.varve.kv.BlockCompression;
 import dev.varve.kv.ByteSize;
@@ -23,6 +24,7 @@ import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -78,9 +80,17 @@ final class ZstdStoreTest {
 
   /** Runs `action` with the classes of the core alone. */
   private static Throwable withoutModule(Path where, boolean makeKeyspace) throws Exception {
-    URL core = Varve.class.getProtectionDomain().getCodeSource().getLocation();
-    try (URLClassLoader loader =
-        new URLClassLoader(new URL[] {core}, ClassLoader.getPlatformClassLoader())) {
+    return failureWith(where, makeKeyspace, Varve.class);
+  }
+
+  /// Returns the failure of a store that has only the jars of these classes.
+  private static Throwable failureWith(Path where, boolean makeKeyspace, Class<?>... present)
+      throws Exception {
+    URL[] jars =
+        Stream.of(present)
+            .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+            .toArray(URL[]::new);
+    try (URLClassLoader loader = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
       Class<?> varve = loader.loadClass(Varve.class.getName());
       Class<?> storeType = loader.loadClass(Store.class.getName());
       Class<?> optionsType = loader.loadClass(KeyspaceOptions.class.getName());
@@ -126,6 +136,24 @@ final class ZstdStoreTest {
     try (Store store = Varve.open(directory)) {
       assertEquals(List.of(), store.keyspaces());
       assertInstanceOf(Keyspace.class, store.keyspace("more", ZSTD));
+    }
+  }
+
+  @Test
+  void a_native_library_that_cannot_be_unpacked_is_reported_before_any_write() throws Exception {
+    Path where = directory.resolve("store");
+    System.setProperty("ZstdTempFolder", directory.resolve("missing").toString());
+    Throwable failure;
+    try {
+      failure = failureWith(where, true, Varve.class, ZstdCodec.class, Zstd.class);
+    } finally {
+      System.clearProperty("ZstdTempFolder");
+    }
+    assertEquals(UsageException.class.getName(), failure.getClass().getName());
+    assertTrue(
+        String.valueOf(failure.getMessage()).contains("-DZstdTempFolder"), failure::toString);
+    try (Store store = Varve.open(where)) {
+      assertEquals(List.of(), store.keyspaces());
     }
   }
 

@@ -12,8 +12,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Random;
-import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 /// Streams that the reference library wrote.
@@ -36,7 +36,7 @@ final class ZstdStreamTest {
   }
 
   private static byte[] unpack(byte[] packed) throws IOException {
-    try (InputStream in = new ZstdStream(new ByteArrayInputStream(packed), 1 << 20, new CRC32())) {
+    try (InputStream in = new ZstdStream(new ByteArrayInputStream(packed))) {
       return in.readAllBytes();
     }
   }
@@ -61,10 +61,25 @@ final class ZstdStreamTest {
 
   @Test
   void a_large_window_and_a_wrong_checksum_are_rejected() throws IOException {
-    byte[] wide = pack(text(20_000), 24, false);
-    assertTrue(assertThrows(IOException.class, () -> unpack(wide)).getMessage().contains("16 MiB"));
+    byte[] wide = pack(text(10), 27, false);
+    // The sixth byte is the window, here 256 MiB.
+    wide[5] = (byte) ((28 - 10) << 3);
+    assertTrue(
+        assertThrows(IOException.class, () -> unpack(wide))
+            .getMessage()
+            .contains("more than 128 MiB"));
     byte[] checked = pack(text(10), 10, true);
-    assertThrows(IOException.class, () -> unpack(checked));
+    assertArrayEquals(text(10), unpack(checked));
+    checked[checked.length - 1] ^= 1;
+    assertTrue(
+        assertThrows(IOException.class, () -> unpack(checked)).getMessage().contains("checksum"));
+  }
+
+  @Test
+  void a_frame_with_a_dictionary_names_the_remedy() {
+    byte[] frame = HexFormat.of().parseHex("28b52ffd21070109000061");
+    assertTrue(
+        assertThrows(IOException.class, () -> unpack(frame)).getMessage().contains("zstd -D"));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.MessageTable.Message;
+import dev.varve.mcap.file.ChunkCompression;
 import dev.varve.mcap.file.McapWriter;
 import dev.varve.mcap.table.Sql;
 import dev.varve.sql.ingest.Channel;
@@ -109,7 +110,8 @@ public final class McapExport {
   private final PriorityQueue<Head> heads =
       new PriorityQueue<>(Comparator.comparing(Head::bound, Message.ORDER));
 
-  private McapExport(Sql sql, Selection selection, OutputStream out) throws IOException {
+  private McapExport(Sql sql, Selection selection, ChunkCompression compression, OutputStream out)
+      throws IOException {
     this.sql = sql;
     this.selection = selection;
     boolean imported = sql.mayRead("mcap_files");
@@ -132,7 +134,7 @@ public final class McapExport {
     clip = new Clip(sql, selection);
     chooseTables();
     chooseDevices();
-    writer = new McapWriter(out, profile(imported));
+    writer = new McapWriter(out, profile(imported), compression);
   }
 
   private static UsageException incomplete(String what) {
@@ -143,21 +145,36 @@ public final class McapExport {
             + " (Selection.withPartial)");
   }
 
-  /// Writes a complete file to the stream, and leaves the stream open.
+  /// Writes a complete file with LZ4 chunks to the stream, and leaves the stream open.
   ///
   /// @throws UsageException if the store has no recording, a selected topic is unknown, or selected
   ///   messages cannot be exported
   public static Report run(
       Database database, Selection selection, OutputStream out, ProgressListener listener)
       throws IOException {
+    return run(database, selection, ChunkCompression.LZ4, out, listener);
+  }
+
+  /// Likewise writes a file with the given compression.
+  public static Report run(
+      Database database,
+      Selection selection,
+      ChunkCompression compression,
+      OutputStream out,
+      ProgressListener listener)
+      throws IOException {
     try (Session session = ToolSession.open(database)) {
-      return runIn(session, selection, out, listener);
+      return runIn(session, selection, compression, out, listener);
     }
   }
 
   /// Likewise exports the tables that a session's user may read. No transaction may be open.
   public static Report runIn(
-      Session session, Selection selection, OutputStream out, ProgressListener listener)
+      Session session,
+      Selection selection,
+      ChunkCompression compression,
+      OutputStream out,
+      ProgressListener listener)
       throws IOException {
     if (session.inTransaction()) {
       throw new UsageException("an export cannot run inside a transaction");
@@ -165,7 +182,7 @@ public final class McapExport {
     Sql sql = new Sql(session);
     sql.update("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY");
     try {
-      McapExport job = new McapExport(sql, selection, out);
+      McapExport job = new McapExport(sql, selection, compression, out);
       job.open();
       long messages = job.writeMessages(new Ticker(listener, "exporting", "messages", -1));
       job.writeMetadataAndAttachments();

@@ -3,7 +3,6 @@ package dev.varve.mcap;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.file.Compressed;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,7 +22,8 @@ record Unpacked(Path path, boolean temporary) implements Closeable {
     long limit = Math.max(BYTES_MIN, RATIO_MAX * Files.size(file));
     Ticker ticker = new Ticker(listener, "unpacking", "bytes", -1);
     Unpacked copy = new Unpacked(Files.createTempFile("varve-recording", ""), true);
-    try (InputStream in = Compressed.expand(new BufferedInputStream(Files.newInputStream(file)));
+    try (InputStream packed = Files.newInputStream(file);
+        InputStream in = Compressed.expand(packed);
         OutputStream out = Files.newOutputStream(copy.path)) {
       byte[] buffer = new byte[1 << 16];
       long done = 0;

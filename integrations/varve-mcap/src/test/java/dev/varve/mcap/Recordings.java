@@ -1,5 +1,6 @@
 package dev.varve.mcap;
 
+import dev.varve.mcap.file.ChunkCompression;
 import dev.varve.mcap.file.McapReader;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.McapWriter;
@@ -30,7 +31,7 @@ final class Recordings {
 
   static byte[] record(Script script) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    McapWriter writer = new McapWriter(out, "ros2");
+    McapWriter writer = new McapWriter(out, "ros2", ChunkCompression.ZSTD);
     script.write(writer);
     writer.finish();
     return out.toByteArray();

@@ -1,6 +1,6 @@
 package dev.varve.parquet;
 
-import dev.varve.zstd.ZstdFrame;
+import dev.varve.zstd.ZstdCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -17,8 +17,8 @@ import org.apache.parquet.compression.CompressionCodecFactory;
 import org.apache.parquet.hadoop.metadata.CompressionCodecName;
 import org.brotli.dec.BrotliInputStream;
 
-/// Compresses and decompresses pages without native libraries. Pages are written with gzip, which
-/// every reader supports. Varve's Zstandard encoder is several times slower on blocks this large.
+/// Compresses and decompresses pages. They are written with gzip, which every reader supports. Only
+/// reading Zstandard loads a native library.
 final class PageCodecs implements CompressionCodecFactory {
   static final Set<CompressionCodecName> READABLE =
       EnumSet.complementOf(EnumSet.of(CompressionCodecName.LZO));
@@ -115,18 +115,10 @@ final class PageCodecs implements CompressionCodecFactory {
       };
     }
 
-    /// A page may consist of several frames.
     private static int zstd(byte[] source, byte[] target) {
-      int done = 0;
-      for (int offset = 0; offset < source.length; ) {
-        ZstdFrame frame = ZstdFrame.decode(source, offset, target, done);
-        if (frame.sourceEnd() < 0) {
-          return -1;
-        }
-        offset = frame.sourceEnd() + (frame.hasChecksum() ? Integer.BYTES : 0);
-        done = frame.targetEnd();
-      }
-      return done;
+      boolean valid =
+          new ZstdCodec().decompress(source, 0, source.length, target, 0, target.length);
+      return valid ? target.length : -1;
     }
 
     private static int read(InputStream stream, byte[] target) throws IOException {

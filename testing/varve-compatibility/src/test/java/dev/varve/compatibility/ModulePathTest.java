@@ -22,7 +22,7 @@ final class ModulePathTest {
   private static final String OWN = "varve-(core|sql|zstd|lua|server|sync|mcap|junit)-.*";
 
   private static final String LIBRARIES =
-      "(jts|netty|micrometer|HdrHistogram|prometheus|arrow|flatbuffers|config|codemirror|uplot"
+      "(jts|zstd-jni|hash4j|netty|micrometer|HdrHistogram|prometheus|arrow|flatbuffers|config|codemirror|uplot"
           + "|jackson|postgresql|lz4-java|sqlite|commons-(compress|codec|io|lang3)|protobuf"
           + "|junit-jupiter-api|junit-platform-commons|opentest4j|apiguardian|jspecify)-.*";
 

@@ -95,6 +95,7 @@ final class PackagedJarsTest {
             DRIVER,
             "dev.varve.Varve",
             "dev.varve.zstd.ZstdCodec",
+            "com.github.luben.zstd.Zstd",
             SEARCH,
             "org.apache.lucene.util.Version",
             "org.tartarus.snowball.Among",

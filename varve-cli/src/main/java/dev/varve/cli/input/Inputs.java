@@ -15,16 +15,11 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
-import net.jpountz.xxhash.XXHashFactory;
 
 /// Opens files, pipes and compressed streams.
 public final class Inputs {
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
   private static final int BUFFER_BYTES = 1 << 16;
-
-  /// The window of `zstd --long`, unless the heap is small.
-  private static final int WINDOW_BYTES_MAX =
-      (int) Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 6);
 
   private Inputs() {}
 
@@ -41,7 +36,7 @@ public final class Inputs {
   }
 
   /// Returns a buffered stream that decompresses `in` if it is gzip or Zstandard. The latter has
-  /// the default limit of an [Expansion].
+  /// the default limit of an [Expansion], and holds native memory until the result is closed.
   public static BufferedInputStream decompress(InputStream in) throws IOException {
     CountingInput packed = new CountingInput(in, _ -> {});
     BufferedInputStream buffered = buffer(packed);
@@ -62,8 +57,7 @@ public final class Inputs {
   /// Decompresses a stream for which [#isCompressed] holds.
   public static InputStream expand(BufferedInputStream in) throws IOException {
     if (!isGzip(in)) {
-      return new ZstdStream(
-          in, WINDOW_BYTES_MAX, XXHashFactory.safeInstance().newStreamingHash64(0).asChecksum());
+      return new ZstdStream(in);
     }
     try {
       return new Gzip(in);

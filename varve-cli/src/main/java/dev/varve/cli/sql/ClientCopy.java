@@ -77,8 +77,8 @@ record ClientCopy(String sql, boolean isFrom, String file) {
     if (!Files.exists(path)) {
       throw new NoSuchFileException(path.toString());
     }
-    try (InputStream raw = Inputs.open(path)) {
-      BufferedInputStream in = Inputs.decompress(new CountingInput(raw, _ -> check(console)));
+    try (InputStream raw = Inputs.open(path);
+        BufferedInputStream in = Inputs.decompress(new CountingInput(raw, _ -> check(console)))) {
       if (Arrays.equals(Inputs.peek(in, BYTE_ORDER_MARK.length), BYTE_ORDER_MARK)) {
         in.skipNBytes(BYTE_ORDER_MARK.length);
       }

@@ -87,8 +87,10 @@ public final class CsvTables implements FileFormat {
     Input(Found file, CsvSettings settings) throws IOException {
       this.settings = settings;
       bytes = new CountingInput(Inputs.open(file.path()), _ -> {});
+      InputStream opened = bytes;
       try {
         expanded = Inputs.decompress(bytes);
+        opened = expanded;
         char delimiter = file.name().matches("(?is).*\\.(tsv|tab)(\\.\\w+)?") ? '\t' : ',';
         records = RecordReader.csv(expanded, delimiter, settings.read(), List.of(), _ -> {});
         headings = records.columns();
@@ -105,7 +107,7 @@ public final class CsvTables implements FileFormat {
         }
         records.includeEmptyRows();
       } catch (IOException | RuntimeException e) {
-        bytes.close();
+        opened.close();
         throw e;
       }
     }

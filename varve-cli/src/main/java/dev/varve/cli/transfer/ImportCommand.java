@@ -314,7 +314,9 @@ final class ImportCommand implements Callable<Integer> {
     try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(path))) {
       ProgressListener listener =
           Inputs.isCompressed(raw) ? meter : ofFile(meter, Files.size(path));
-      ExportReport _ = Varve.checkExport(decrypt(Inputs.decompress(raw), path), path, listener);
+      try (BufferedInputStream in = Inputs.decompress(raw)) {
+        ExportReport _ = Varve.checkExport(decrypt(in, path), path, listener);
+      }
       return listener;
     }
   }

@@ -11,6 +11,7 @@ import dev.varve.cli.console.Meter;
 import dev.varve.cli.text.Amounts;
 import dev.varve.kv.UsageException;
 import dev.varve.mcap.McapExport;
+import dev.varve.mcap.file.ChunkCompression;
 import dev.varve.server.redis.client.RemoteFiles;
 import dev.varve.server.redis.client.RemoteSql;
 import dev.varve.server.sql.FileLoader;
@@ -142,6 +143,7 @@ public final class RecordingExport {
         McapExport.runIn(
             session,
             choice.selection(),
+            ChunkCompression.ZSTD,
             out,
             step -> {
               listener.progress(step.task(), step.unit(), step.done(), step.total());
@@ -220,7 +222,9 @@ public final class RecordingExport {
     try (StoreAccess.Lease lease = access.reading();
         Database database = Database.on(lease.store());
         Meter meter = console.meter()) {
-      report = NewFile.write(file, out -> McapExport.run(database, selection, out, meter));
+      report =
+          NewFile.write(
+              file, out -> McapExport.run(database, selection, ChunkCompression.ZSTD, out, meter));
     }
     warn(report, console::error);
     return print(report.messages(), file, console);

@@ -55,7 +55,9 @@ final class RedisImport {
           for (Path file : files) {
             try (BufferedInputStream raw = new BufferedInputStream(Inputs.open(file))) {
               long total = Inputs.isCompressed(raw) ? -1 : Files.size(file);
-              add(target, Inputs.decompress(raw), file.toString(), total, meter);
+              try (InputStream in = Inputs.decompress(raw)) {
+                add(target, in, file.toString(), total, meter);
+              }
             }
           }
         });

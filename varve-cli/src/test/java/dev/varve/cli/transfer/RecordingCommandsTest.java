@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.cli.Ran;
+import dev.varve.mcap.file.ChunkCompression;
 import dev.varve.mcap.file.McapWriter;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,7 @@ final class RecordingCommandsTest {
 
   private String record(String name, int firstSecond, boolean finished) throws IOException {
     try (OutputStream out = Files.newOutputStream(temporary.resolve(name))) {
-      McapWriter writer = new McapWriter(out, "");
+      McapWriter writer = new McapWriter(out, "", ChunkCompression.ZSTD);
       int odom = writer.channel(0, "/odom", "json", Map.of());
       for (int i = firstSecond; i < firstSecond + 5; i++) {
         writer.message(odom, i, i * 1_000_000_000L, 0, ("{\"x\":" + i + "}").getBytes(UTF_8));

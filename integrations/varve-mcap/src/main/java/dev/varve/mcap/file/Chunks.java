@@ -1,15 +1,10 @@
 package dev.varve.mcap.file;
 
-import dev.varve.zstd.ZstdFrame;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import net.jpountz.xxhash.XXHashFactory;
 
 /// Decompresses chunks, including the complete blocks of one that is cut off.
 final class Chunks {
-  private static final int SKIPPABLE_FRAME = 0x184D2A50;
-
   private Chunks() {}
 
   /// Returns the records of a whole chunk, verified against its size and checksum.
@@ -45,38 +40,9 @@ final class Chunks {
       throws IOException {
     return switch (compression) {
       case "" -> ByteBuffer.wrap(source);
-      case "zstd" -> zstd(source, new byte[size]);
-      case "lz4" -> Lz4Frames.decode(source, new byte[size], cutOff);
+      case "zstd" -> ChunkCompression.ZSTD.expand(source, new byte[size], cutOff);
+      case "lz4" -> ChunkCompression.LZ4.expand(source, new byte[size], cutOff);
       default -> throw new IOException("compression '" + compression + "' is not supported");
     };
-  }
-
-  private static ByteBuffer zstd(byte[] source, byte[] target) throws IOException {
-    ByteBuffer in = ByteBuffer.wrap(source).order(ByteOrder.LITTLE_ENDIAN);
-    int done = 0;
-    while (hasFrame(in)) {
-      int start = done;
-      ZstdFrame frame = ZstdFrame.decode(source, in.position(), target, start);
-      done = frame.targetEnd();
-      if (frame.sourceEnd() < 0) {
-        break;
-      }
-      in.position(frame.sourceEnd());
-      if (frame.hasChecksum()
-          && in.remaining() >= 4
-          && in.getInt()
-              != (int) XXHashFactory.safeInstance().hash64().hash(target, start, done - start, 0)) {
-        throw new IOException("its Zstandard checksum does not match");
-      }
-    }
-    return ByteBuffer.wrap(target, 0, done);
-  }
-
-  private static boolean hasFrame(ByteBuffer in) {
-    while (in.remaining() >= 8 && (in.getInt(in.position()) & ~15) == SKIPPABLE_FRAME) {
-      in.position(in.position() + 4);
-      Wire.slice(in, Wire.U32.number(in));
-    }
-    return in.hasRemaining();
   }
 }

@@ -5,16 +5,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import net.jpountz.xxhash.XXHashFactory;
 
 /// Reads the files and messages that ROS 2 compresses with Zstandard.
 public final class Compressed {
   private static final int MAGIC = 0x28B52FFD;
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
-
-  /// The window of `zstd --long`, unless the heap is small.
-  private static final int WINDOW_BYTES_MAX =
-      (int) Math.min(128 << 20, Runtime.getRuntime().maxMemory() / 6);
 
   private Compressed() {}
 
@@ -24,9 +19,8 @@ public final class Compressed {
   }
 
   /// Returns a stream that decompresses another.
-  public static InputStream expand(InputStream in) {
-    return new ZstdStream(
-        in, WINDOW_BYTES_MAX, XXHashFactory.safeInstance().newStreamingHash64(0).asChecksum());
+  public static InputStream expand(InputStream in) throws IOException {
+    return new ZstdStream(in);
   }
 
   /// Decompresses one message.

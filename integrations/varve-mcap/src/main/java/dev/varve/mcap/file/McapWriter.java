@@ -1,6 +1,5 @@
 package dev.varve.mcap.file;
 
-import dev.varve.zstd.ZstdCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32;
 
-/// Writes an indexed MCAP file with checksums and Zstandard chunks.
+/// Writes an indexed MCAP file with checksums and compressed chunks.
 ///
 /// @threads one at a time
 public final class McapWriter {
@@ -34,7 +33,7 @@ public final class McapWriter {
 
   private final OutputStream out;
   private final CRC32 crc = new CRC32();
-  private final ZstdCodec zstd = new ZstdCodec();
+  private final ChunkCompression compression;
   private final Map<RecordKind, List<byte[]>> summary = new TreeMap<>();
   private final Map<List<Object>, Integer> schemas = new HashMap<>();
   private final Map<Integer, Long> counts = new TreeMap<>();
@@ -45,8 +44,10 @@ public final class McapWriter {
   private long position;
 
   /// Starts a file. The caller closes the stream after [#finish].
-  public McapWriter(OutputStream out, String profile) throws IOException {
+  public McapWriter(OutputStream out, String profile, ChunkCompression compression)
+      throws IOException {
     this.out = out;
+    this.compression = compression;
     write(McapReader.MAGIC);
     write(RecordKind.HEADER.encode(profile, "varve"));
   }
@@ -125,8 +126,8 @@ public final class McapWriter {
     }
     byte[] records = chunk.toByteArray();
     chunk = new ByteArrayOutputStream();
-    byte[] packed = new byte[zstd.compressedSizeMax(records.length)];
-    int size = zstd.compress(records, 0, records.length, packed, 0);
+    byte[] packed = compression.compress(records);
+    int size = packed.length;
     long start = position;
     write(
         RecordKind.CHUNK.head(
@@ -135,7 +136,7 @@ public final class McapWriter {
             chunkTimes.last,
             records.length,
             Wire.crc(ByteBuffer.wrap(records)),
-            "zstd",
+            compression.label(),
             size,
             new byte[0]));
     write(packed, size);
@@ -153,7 +154,7 @@ public final class McapWriter {
         end - start,
         offsets,
         position - end,
-        "zstd",
+        compression.label(),
         size,
         records.length);
 

@@ -224,8 +224,6 @@ public final class Ros1Reader implements RecordSource {
       chunk = records;
     } catch (IOException e) {
       skip(0, String.valueOf(e.getMessage()));
-    } catch (BufferUnderflowException _) {
-      skip(0, "its LZ4 data is incomplete");
     }
   }
 
@@ -233,7 +231,7 @@ public final class Ros1Reader implements RecordSource {
     return switch (compression) {
       case "none" -> ByteBuffer.wrap(source);
       case "lz4" ->
-          Lz4Frames.decode(
+          ChunkCompression.LZ4.expand(
               source,
               new byte[(int) Math.min(size, (long) LZ4_RATIO_MAX * source.length)],
               partialChunk);
