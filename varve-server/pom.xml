@@ -43,6 +43,11 @@
       <artifactId>varve-lua</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+      <version>0.32.0</version>
+    </dependency>
+    <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
@@ -169,7 +174,7 @@
               <arguments combine.children="append">
                 <argument>--module</argument>
                 <argument>dev.varve.server</argument>
-                <argument>dev.varve.sql,dev.varve.lua,java.management,java.naming,jdk.net,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>
+                <argument>dev.varve.sql,dev.varve.lua,java.management,java.naming,jdk.net,com.dynatrace.hash4j,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>
               </arguments>
             </configuration>
           </execution>

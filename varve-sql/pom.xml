@@ -38,6 +38,18 @@
       <artifactId>commons-codec</artifactId>
     </dependency>
     <dependency>
+      <!-- Only its bcrypt is used, which logs nothing. -->
+      <groupId>com.password4j</groupId>
+      <artifactId>password4j</artifactId>
+      <version>1.8.4</version>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-api</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
       <scope>provided</scope>
@@ -150,7 +162,7 @@
                 <argument>--link</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.sql</argument>
-                <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core,org.apache.commons.codec?</argument>
+                <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core,org.apache.commons.codec?,password4j?</argument>
                 <argument>--portable</argument>
                 <argument>src/main/java/dev/varve/sql/jdbc/VarveDriver.java</argument>
                 <classpath/>

@@ -3,6 +3,7 @@ package dev.varve.server.redis.data;
 import static dev.varve.server.reply.CommandException.error;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.varve.server.datatype.StringValue;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -18,7 +19,7 @@ record Comparison(String keyword, byte[] operand) {
   private static final int DIGEST_LENGTH = 16;
 
   static String digest(StringValue string) {
-    return HexFormat.of().toHexDigits(Xxh3.hash(string.bytes()));
+    return HexFormat.of().toHexDigits(Hashing.xxh3_64().hashBytesToLong(string.bytes()));
   }
 
   /// A missing key equals nothing.

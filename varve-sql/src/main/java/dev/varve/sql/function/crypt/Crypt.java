@@ -7,7 +7,6 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.TextCase;
 import java.security.SecureRandom;
-import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,12 +15,8 @@ import java.util.regex.Pattern;
 public final class Crypt {
   static final String DIGITS = "./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-  private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-  private static final String BCRYPT_DIGITS = "./" + LETTERS + "0123456789";
-  private static final String BASE64_DIGITS = LETTERS + "0123456789+/";
-
   private static final Pattern BCRYPT =
-      Pattern.compile("(\\$2([aby])\\$(0[4-9]|[12]\\d|3[01])\\$)([./A-Za-z\\d]{22})");
+      Pattern.compile("\\$2[aby]\\$(0[4-9]|[12]\\d|3[01])\\$[./A-Za-z\\d]{22}");
   private static final Pattern MD5 = Pattern.compile("\\$1\\$([ -#%-~]{0,8}+)(?![^ -~])");
   private static final Pattern SHA =
       Pattern.compile(
@@ -39,12 +34,7 @@ public final class Crypt {
     byte[] password = text.getBytes(UTF_8);
     Matcher parts = BCRYPT.matcher(salt);
     if (parts.lookingAt()) {
-      byte[] bytes =
-          Base64.getDecoder().decode(translate(parts.group(4), BCRYPT_DIGITS, BASE64_DIGITS));
-      int cost = Integer.parseInt(parts.group(3));
-      return parts.group(1)
-          + encode(bytes)
-          + encode(Bcrypt.hash(password, bytes, cost, parts.group(2).equals("a")));
+      return Bcrypt.hash(password, parts.group(), Integer.parseInt(parts.group(1)));
     }
     if (parts.usePattern(MD5).lookingAt()) {
       return parts.group() + "$" + DigestCrypt.md5(password, parts.group(1).getBytes(UTF_8));
@@ -74,10 +64,10 @@ public final class Crypt {
   public static String salt(String algorithm, long cost) {
     return switch (TextCase.lower(algorithm)) {
       case "bf" -> {
-        byte[] bytes = new byte[16];
-        RANDOM.nextBytes(bytes);
         long chosen = cost(cost, 6, 4, 31);
-        yield (chosen < 10 ? "$2a$0" : "$2a$") + chosen + "$" + encode(bytes);
+        // The last digit holds only two of the salt's 128 bits.
+        char last = ".Oeu".charAt(RANDOM.nextInt(4));
+        yield (chosen < 10 ? "$2a$0" : "$2a$") + chosen + "$" + digits(21) + last;
       }
       case "md5" -> "$1$" + digits(8);
       case "sha256crypt" -> shaSalt("$5$", cost);
@@ -106,17 +96,6 @@ public final class Crypt {
   private static String digits(int count) {
     StringBuilder out = new StringBuilder();
     RANDOM.ints(count, 0, DIGITS.length()).forEach(i -> out.append(DIGITS.charAt(i)));
-    return out.toString();
-  }
-
-  private static String encode(byte[] bytes) {
-    return translate(
-        Base64.getEncoder().withoutPadding().encodeToString(bytes), BASE64_DIGITS, BCRYPT_DIGITS);
-  }
-
-  private static String translate(String text, String from, String to) {
-    StringBuilder out = new StringBuilder();
-    text.chars().forEach(c -> out.append(to.charAt(from.indexOf(c))));
     return out.toString();
   }
 

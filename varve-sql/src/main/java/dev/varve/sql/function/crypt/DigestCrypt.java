@@ -8,7 +8,8 @@ import dev.varve.sql.type.WorkMeter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// The hashes that repeat a digest: Kamp's MD5-crypt and Drepper's SHA-crypt.
+/// The hashes that repeat a digest: Kamp's MD5-crypt and Drepper's SHA-crypt. Those of Commons
+/// Codec cannot be cancelled, and reject or shorten salts that stored hashes may have.
 final class DigestCrypt {
   private final MessageDigest digest;
 

@@ -1,5 +1,5 @@
-/// The password hashes of `pgcrypto`. Their cost is chosen by the caller and can be days, so unlike
-/// those of libraries they check for cancellation.
+/// The password hashes of `pgcrypto`. Their cost is chosen by the caller and can be days, so they
+/// check for cancellation.
 @NullMarked
 package dev.varve.sql.function.crypt;
 
