@@ -25,7 +25,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -37,19 +39,32 @@ import link.Linker;
 /// Usage: `java FinishJar.java JAR TIMESTAMP STEP...`, where a step is one of:
 ///
 /// - `--link`, which must be given first, runs the [Linker] after the other steps.
-/// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It exports every package,
-///   because Varve's other modules use them, and lists the services that the jar loads and
-///   provides. A required module that ends in `?` is optional.
+/// - `--module NAME REQUIRED,...` derives a descriptor from the jar. It lists the services that the
+///   jar loads and provides. A required module that ends in `?` is optional.
+/// - `--api PREFIX PACKAGE,...`, before `--module`, exports only these packages to applications,
+///   and the others only to Varve's modules. Without it, every package is exported. The module is
+///   open, so this restricts only what applications compile against.
 /// - `--portable SOURCE CLASS_PATH` compiles a class again for Java 11, so that it can report that
 ///   the JDK is too old.
 public final class FinishJar {
   private static final String SERVICES = "META-INF/services/";
 
+  /// The modules that use the internal packages of others.
+  private static final ModuleDesc[] OWN_MODULES =
+      Stream.of(
+              "adapters cli cluster junit langchain4j mcap parquet search server spring sync"
+                  .split(" ", -1))
+          .map(name -> ModuleDesc.of("dev.varve." + name))
+          .toArray(ModuleDesc[]::new);
+
+  private final Predicate<String> isApi;
   private final Set<String> packages = new TreeSet<>();
   private final Set<String> uses = new TreeSet<>();
   private final Map<String, List<ClassDesc>> provides = new TreeMap<>();
 
-  private FinishJar() {}
+  private FinishJar(Predicate<String> isApi) {
+    this.isApi = isApi;
+  }
 
   public static void main(String[] arguments) throws IOException {
     String jar = arguments[0];
@@ -62,14 +77,20 @@ public final class FinishJar {
 
     List<String> update =
         new ArrayList<>(List.of("--update", "--file", jar, "--date", arguments[1]));
+    Predicate<String> isApi = _ -> true;
     for (int i = links ? 3 : 2; i < arguments.length; i += 3) {
+      if (arguments[i].equals("--api")) {
+        String prefix = arguments[i + 1];
+        isApi = Stream.of(arguments[i + 2].split(",", -1)).map(prefix::concat).toList()::contains;
+        continue;
+      }
       // Each step has its own directory, because javac would read a descriptor in its output.
       Path added =
           Files.createDirectories(Path.of(jar).resolveSibling("jar" + arguments[i].substring(1)));
       String file =
           switch (arguments[i]) {
             case "--module" ->
-                new FinishJar().describe(jar, arguments[i + 1], arguments[i + 2], added);
+                new FinishJar(isApi).describe(jar, arguments[i + 1], arguments[i + 2], added);
             case "--portable" -> compile(arguments[i + 1], arguments[i + 2], added);
             default -> throw new IllegalArgumentException("unknown step " + arguments[i]);
           };
@@ -169,11 +190,13 @@ public final class FinishJar {
                   builder.requires(ModuleDesc.of(other), ClassFile.ACC_TRANSITIVE, null);
                 }
               }
-              packages.forEach(each -> builder.exports(PackageDesc.of(each), 0));
+              for (String each : packages) {
+                builder.exports(
+                    PackageDesc.of(each), 0, isApi.test(each) ? new ModuleDesc[0] : OWN_MODULES);
+              }
               uses.forEach(service -> builder.uses(ClassDesc.ofDescriptor(service)));
-              provides.forEach(
-                  (service, classes) ->
-                      builder.provides(ClassDesc.of(service), classes.toArray(ClassDesc[]::new)));
+              provides.forEach((service, classes) ->
+                  builder.provides(ClassDesc.of(service), classes.toArray(ClassDesc[]::new)));
             });
     // Maven reads descriptors too, and may run on an older JDK.
     byte[] bytes =

@@ -160,6 +160,10 @@
             <configuration>
               <arguments combine.children="append">
                 <argument>--link</argument>
+                <!-- An IndexKind (storage) receives a Table (catalog), and a result has columns (plan). -->
+                <argument>--api</argument>
+                <argument>dev.varve.sql.</argument>
+                <argument>catalog,function,jdbc,plan,session,storage,txn,type</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.sql</argument>
                 <argument>dev.varve.core,java.sql,org.locationtech.jts,tools.jackson.core,org.apache.commons.codec?,password4j?</argument>

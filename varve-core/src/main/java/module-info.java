@@ -5,7 +5,6 @@ module dev.varve.core {
   requires static org.jspecify;
 
   exports dev.varve;
-  exports dev.varve.engine;
   exports dev.varve.fs;
   exports dev.varve.kv;
 

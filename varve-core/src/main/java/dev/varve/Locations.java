@@ -80,7 +80,7 @@ public final class Locations {
     return Path.of(text);
   }
 
-  /// Releases up to 0.3.0 took a URL for a relative path, and what they stored there stays in use.
+  /// A local path that is spelled like a URL stays in use while it exists, since it may hold data.
   private static boolean existsLocally(String url) {
     Path file;
     try {

@@ -20,7 +20,7 @@ public record BackupSource(
   public static BackupSource replica(StoreId id, String group) {
     return new BackupSource(
         id,
-        new History(0, 0, 0, Instant.EPOCH, List.of()),
+        new History(0, 0, 0, Instant.EPOCH, List.of(), null),
         Long.MAX_VALUE,
         group.isEmpty() ? null : DirectoryPlace.named(group));
   }

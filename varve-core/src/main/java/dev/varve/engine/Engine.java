@@ -177,14 +177,6 @@ public interface Engine extends AutoCloseable {
   /// Throws if [#awaitRoom] would reject a commit. It waits only after a flush has failed.
   default void requireFlushable() {}
 
-  /// Starts writing files for an ingest. Returns null if the engine does not support ingestion.
-  ///
-  /// @deprecated the store no longer calls it; bulk loads use [#newRun]
-  @Deprecated
-  default @Nullable BulkWriter bulkWriter() {
-    return null;
-  }
-
   /// Starts a sorted run. Returns null if the engine does not support them.
   default @Nullable EngineRun newRun() {
     return null;

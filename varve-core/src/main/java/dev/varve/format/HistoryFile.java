@@ -33,7 +33,7 @@ public final class HistoryFile {
   /// Returns the history of a store without the file.
   public static History first(StoreId store) {
     long id = store.high() | 1;
-    return new History(id, 0, 0, Instant.EPOCH, List.of(new Epoch(id, 0, Instant.EPOCH)));
+    return new History(id, 0, 0, Instant.EPOCH, List.of(new Epoch(id, 0, Instant.EPOCH)), null);
   }
 
   /// Returns the history of a copy that starts with an epoch.

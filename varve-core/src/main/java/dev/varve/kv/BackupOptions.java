@@ -12,12 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param replicaOf the name of a group of replicas, whose backups all belong to one
 ///   [BackupHistory]; empty for a group without a name, and null for a store that is not a replica
 public record BackupOptions(boolean full, boolean everyCommit, @Nullable String replicaOf) {
-  private static final BackupOptions DEFAULTS = new BackupOptions(false, false);
-
-  /// Creates options for a store that is not a replica.
-  public BackupOptions(boolean full, boolean everyCommit) {
-    this(full, everyCommit, null);
-  }
+  private static final BackupOptions DEFAULTS = new BackupOptions(false, false, null);
 
   /// Returns options for an incremental backup without log history.
   public static BackupOptions defaults() {

@@ -30,11 +30,6 @@ public record FeedOptions(
     keyspaces = Set.copyOf(keyspaces);
   }
 
-  /// Creates options without a bookmark.
-  public FeedOptions(long after, @Nullable String consumer, Set<String> keyspaces) {
-    this(after, consumer, keyspaces, null);
-  }
-
   /// Selects all commits after the given one, which must belong to the store's history.
   public static FeedOptions after(Bookmark seen) {
     return new FeedOptions(seen.sequence(), null, Set.of(), seen);
@@ -42,7 +37,7 @@ public record FeedOptions(
 
   /// Selects all commits after the given one.
   public static FeedOptions after(long sequence) {
-    return new FeedOptions(sequence, null, Set.of());
+    return new FeedOptions(sequence, null, Set.of(), null);
   }
 
   /// All commits from now on.

@@ -42,11 +42,6 @@ public record History(
     epochs = List.copyOf(epochs);
   }
 
-  /// Creates a history without an open fork.
-  public History(long id, long parent, long forkedAfter, Instant began, List<Epoch> epochs) {
-    this(id, parent, forkedAfter, began, epochs, null);
-  }
-
   /// Returns a copy with the given [#openFork].
   public History withOpenFork(@Nullable OpenFork value) {
     return new History(id, parent, forkedAfter, began, epochs, value);

@@ -46,6 +46,11 @@ public final class MutationWriter {
   private int end = HEADROOM_BYTES;
   private int count;
 
+  /// Returns the encoding of a batch, for the store's commit. It is valid until the batch changes.
+  public static MutationWriter of(WriteBatch batch) {
+    return batch.encoded();
+  }
+
   /// Creates a writer with an initial capacity of about `bytes`.
   public MutationWriter(int bytes) {
     this(bytes, Limits.BATCH_BYTES_MAX);

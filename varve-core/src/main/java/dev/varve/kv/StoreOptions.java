@@ -139,76 +139,6 @@ public record StoreOptions(
     }
   }
 
-  /// Creates options with [#engineMoves].
-  public StoreOptions(
-      Durability durability,
-      int groupBatchMax,
-      Duration groupWait,
-      Duration periodicInterval,
-      ByteSize memory,
-      ByteSize segment,
-      int lanes,
-      ByteSize checkpointAfter,
-      EngineKind defaultEngine,
-      boolean createIfMissing,
-      boolean leakDetection,
-      Duration snapshotAge,
-      ByteSize snapshotBytes,
-      HistoryOptions history,
-      ByteSize disk) {
-    this(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history,
-        disk,
-        true);
-  }
-
-  /// Creates options without a [#disk] bound.
-  public StoreOptions(
-      Durability durability,
-      int groupBatchMax,
-      Duration groupWait,
-      Duration periodicInterval,
-      ByteSize memory,
-      ByteSize segment,
-      int lanes,
-      ByteSize checkpointAfter,
-      EngineKind defaultEngine,
-      boolean createIfMissing,
-      boolean leakDetection,
-      Duration snapshotAge,
-      ByteSize snapshotBytes,
-      HistoryOptions history) {
-    this(
-        durability,
-        groupBatchMax,
-        groupWait,
-        periodicInterval,
-        memory,
-        segment,
-        lanes,
-        checkpointAfter,
-        defaultEngine,
-        createIfMissing,
-        leakDetection,
-        snapshotAge,
-        snapshotBytes,
-        history,
-        ByteSize.ofBytes(0));
-  }
-
   private static void require(boolean holds, String name, Object value) {
     if (!holds) {
       String range =
@@ -243,7 +173,9 @@ public record StoreOptions(
         true,
         Duration.ZERO,
         ByteSize.ofBytes(0),
-        HistoryOptions.defaults());
+        HistoryOptions.defaults(),
+        ByteSize.ofBytes(0),
+        true);
   }
 
   /// Returns the size up to which a value may exceed the [#memory] until it is flushed. It is the
@@ -350,8 +282,8 @@ public record StoreOptions(
     };
   }
 
-  /// The text form: one `name=value` a line. It names every option but an unset `disk` or
-  /// `engine-moves`, which earlier releases could not parse.
+  /// The text form: one `name=value` a line. It names every option, but `disk` and `engine-moves`
+  /// only if they are set.
   public String toText() {
     // Values in place of functions: each of those is a class that every opening would make.
     List<Object> values =

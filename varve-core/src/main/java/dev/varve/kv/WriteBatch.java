@@ -249,12 +249,7 @@ public final class WriteBatch {
     return defersThrottling;
   }
 
-  /// The mutations in their encoded form.
-  ///
-  /// @lifetime until the batch is changed
-  /// @deprecated The encoding is internal. Use [#put], [#delete] and [#deleteRange].
-  @Deprecated
-  public MutationWriter encoded() {
+  MutationWriter encoded() {
     return writer;
   }
 }

@@ -96,13 +96,4 @@ final class RecordHeader {
         && array[at + KIND] <= RecordKind.CONTINUED.code()
         && Bytes.getInt(array, at + LENGTH) >= 0;
   }
-
-  /// Whether all bytes of a header are zero, as in a segment's unused part.
-  static boolean isBlank(byte[] array, int at) {
-    return (Bytes.getLong(array, at)
-            | Bytes.getLong(array, at + 8)
-            | Bytes.getLong(array, at + 16)
-            | Bytes.getLong(array, at + 24))
-        == 0;
-  }
 }

@@ -34,8 +34,7 @@ final class BatchCommit {
   }
 
   private static long tryCommit(StoreCore store, WriteBatch batch, Durability durability) {
-    @SuppressWarnings("deprecation") // Deprecated for callers; the store has no other access.
-    MutationWriter encoded = batch.encoded();
+    MutationWriter encoded = MutationWriter.of(batch);
     CommitPipeline pipeline = store.pipeline();
     for (Keyspace keyspace : batch.keyspaces()) {
       pipeline.awaitRoom(
@@ -96,9 +95,8 @@ final class BatchCommit {
     }
   }
 
-  @SuppressWarnings("deprecation")
   static void checkRuns(StoreCore store, WriteBatch batch) {
-    Adoption adoption = new Adoption(store, batch.runs(), batch.encoded());
+    Adoption adoption = new Adoption(store, batch.runs(), MutationWriter.of(batch));
     store.pipeline().lockAll();
     try {
       requireOpen(store, batch);
@@ -165,6 +163,6 @@ final class BatchCommit {
 
   private static UsageException invalid(String problem) {
     return new UsageException(
-        "invalid batch, nothing was written: " + problem + ". Do not modify WriteBatch.encoded()");
+        "invalid batch, nothing was written: " + problem + ". Do not modify its encoding");
   }
 }

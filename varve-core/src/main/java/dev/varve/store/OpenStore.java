@@ -24,6 +24,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.MemoryReservation;
+import dev.varve.kv.MutationWriter;
 import dev.varve.kv.NamedSnapshot;
 import dev.varve.kv.PreparedTransaction;
 import dev.varve.kv.ProgressListener;
@@ -682,10 +683,9 @@ public final class OpenStore implements ImportJournal.Host {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Deprecated for callers; the store has no other access.
   public void prefetch(WriteBatch batch) {
     if (BatchCommit.mayRead(core, batch)) {
-      BeforeLane.fetch(core, batch.encoded());
+      BeforeLane.fetch(core, MutationWriter.of(batch));
     }
   }
 

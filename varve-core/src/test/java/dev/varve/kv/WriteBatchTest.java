@@ -24,7 +24,6 @@ final class WriteBatchTest {
 
   private static List<String> mutations(WriteBatch batch) {
     List<String> all = new ArrayList<>();
-    @SuppressWarnings("deprecation")
     MutationWriter encoded = batch.encoded();
     MutationReader reader =
         new MutationReader().reset(encoded.array(), MutationWriter.HEADROOM_BYTES, encoded.end());

@@ -21,7 +21,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// A batch whose encoding was modified is validated before it reaches the log.
-@SuppressWarnings("deprecation")
 class InvalidBatchTest {
   @ParameterizedTest
   @EnumSource(EngineKind.class)
@@ -45,12 +44,12 @@ class InvalidBatchTest {
               w -> w.array()[MutationWriter.HEADROOM_BYTES] = 99);
       for (Consumer<MutationWriter> fault : faults) {
         WriteBatch batch = new WriteBatch().put(keyspace, b("rejected"), b("1"));
-        fault.accept(batch.encoded());
+        fault.accept(MutationWriter.of(batch));
         assertThrows(UsageException.class, () -> store.write(batch));
         assertThrows(UsageException.class, () -> store.writeAsync(batch));
       }
       WriteBatch valid = new WriteBatch();
-      valid.encoded().put(id, b("kept"), b("1"));
+      MutationWriter.of(valid).put(id, b("kept"), b("1"));
       store.write(valid);
     }
     try (Store store = StoreFixture.openThreaded(fs, TransactionFixture.options())) {

@@ -49,7 +49,7 @@ final class ColumnWriter {
   private int scale;
 
   /// Whether the column is a `geometry` whose values so far were given as `point`s. Such a column
-  /// is written as a `point`, as in release 0.1.1.
+  /// is written as a `point`.
   private boolean onlyPoints;
 
   ColumnWriter(ResultColumn column) {

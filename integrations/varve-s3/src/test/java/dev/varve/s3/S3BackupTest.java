@@ -180,20 +180,19 @@ final class S3BackupTest {
         BackupOptions.defaults(),
         progress -> {
           assertTrue(progress.done() <= progress.total());
-          assertDoesNotThrow(
-              () -> {
-                boolean uploading =
-                    !bucket
-                        .send(
-                            "",
-                            client ->
-                                client.listMultipartUploads(to -> to.bucket("test").prefix(prefix)))
-                        .uploads()
-                        .isEmpty();
-                if (uploading && left.getAndDecrement() > 0) {
-                  bucket.abortAll(prefix + "/");
-                }
-              });
+          assertDoesNotThrow(() -> {
+            boolean uploading =
+                !bucket
+                    .send(
+                        "",
+                        client ->
+                            client.listMultipartUploads(to -> to.bucket("test").prefix(prefix)))
+                    .uploads()
+                    .isEmpty();
+            if (uploading && left.getAndDecrement() > 0) {
+              bucket.abortAll(prefix + "/");
+            }
+          });
           outlastReportInterval();
           return true;
         });
@@ -269,7 +268,7 @@ final class S3BackupTest {
             outlastReportInterval();
             return true;
           };
-      store.backup(backups, new BackupOptions(true, true), slow);
+      store.backup(backups, BackupOptions.defaults().withFull(true).withEveryCommit(true), slow);
       lost.add(written - newest());
       store.archiveLog(backups, slow);
       assertEquals(List.of(0, 0, 0, 0, 0, 0), lost.subList(0, 6));
@@ -365,28 +364,24 @@ final class S3BackupTest {
   @Test
   void credentials_come_from_a_file_and_mistakes_are_named() throws IOException {
     Map.of("test-secret", "the bucket does not exist", "wrong", "check the credentials")
-        .forEach(
-            (secret, error) -> {
-              Path file =
-                  assertDoesNotThrow(
-                      () ->
-                          Files.writeString(
-                              root.resolve(secret),
-                              "[default]\naws_access_key_id=test-id\naws_secret_access_key="
-                                  + secret));
-              Path path =
-                  Locations.parse(
-                      "s3://missing/x",
-                      Map.of(
-                          "s3-endpoint",
-                          "http://127.0.0.1:" + service.port(),
-                          "s3-credentials-file",
-                          file.toString()));
-              String message =
-                  assertThrows(StoreIoException.class, () -> Varve.backups(path).list())
-                      .getMessage();
-              assertTrue(message.contains(error), message);
-            });
+        .forEach((secret, error) -> {
+          Path file =
+              assertDoesNotThrow(() ->
+                  Files.writeString(
+                      root.resolve(secret),
+                      "[default]\naws_access_key_id=test-id\naws_secret_access_key=" + secret));
+          Path path =
+              Locations.parse(
+                  "s3://missing/x",
+                  Map.of(
+                      "s3-endpoint",
+                      "http://127.0.0.1:" + service.port(),
+                      "s3-credentials-file",
+                      file.toString()));
+          String message =
+              assertThrows(StoreIoException.class, () -> Varve.backups(path).list()).getMessage();
+          assertTrue(message.contains(error), message);
+        });
     assertThrows(FormatException.class, () -> Varve.backups(backups).check(ProgressListener.NONE));
     proxy.close();
     backups = path(proxy.port(), Lease.TERM);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.File;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.classfile.ClassFile;
@@ -15,13 +16,17 @@ import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.module.ModuleFinder;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -51,6 +56,29 @@ final class PackagedJarsTest {
             rows.next();
             System.out.print(rows.getString(1));
           }
+        }
+      }
+      """;
+
+  private static final String PLUGIN =
+      """
+      package app;
+
+      import dev.varve.sql.catalog.*;
+      import dev.varve.sql.function.*;
+      import dev.varve.sql.session.*;
+      import dev.varve.sql.type.SqlType;
+      import java.util.List;
+
+      public abstract class Kind implements dev.varve.sql.storage.IndexKind, FunctionPlugin {
+        public void validate(Table table, Index index) {}
+
+        String use(Database database, Session session) {
+          database.register(this);
+          database.functions().register(
+              "f", ScalarFunction.of(SqlType.TEXT, List.of(SqlType.TEXT), a -> a.text(0)));
+          return session.execute("SELECT f('a')").columns().getFirst().name()
+              + session.takeNotifications(java.time.Duration.ZERO).getFirst().payload();
         }
       }
       """;
@@ -132,6 +160,42 @@ final class PackagedJarsTest {
         "--output",
         image);
     expectResult(image);
+  }
+
+  private static Set<String> exported(String className) throws Exception {
+    return ModuleFinder.of(jarOf(className)).findAll().stream()
+        .flatMap(module -> module.descriptor().exports().stream())
+        .filter(each -> !each.isQualified())
+        .map(each -> each.source().replaceFirst("dev.varve(.sql)?.?", ""))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void applications_see_only_the_packages_of_the_manual() throws Exception {
+    assertEquals(Set.of("", "fs", "kv"), exported("dev.varve.Varve"));
+    assertEquals(
+        Set.of("catalog", "function", "jdbc", "plan", "session", "storage", "txn", "type"),
+        exported(DRIVER));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_module_compiles_against_the_documented_plugins() throws Exception {
+    List<String> modules = new ArrayList<>();
+    for (String name :
+        List.of(
+            DRIVER, "dev.varve.Varve", JTS + ".geom.Geometry", "tools.jackson.core.JsonParser")) {
+      modules.add(jarOf(name).toString());
+    }
+    tool(
+        "javac",
+        "-p",
+        String.join(File.pathSeparator, modules),
+        "-d",
+        directory.resolve("app"),
+        Files.writeString(
+            directory.resolve("module-info.java"), "module app { requires dev.varve.sql; }"),
+        Files.writeString(directory.resolve("Kind.java"), PLUGIN));
   }
 
   @Test

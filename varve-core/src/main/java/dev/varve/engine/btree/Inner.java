@@ -196,11 +196,6 @@ final class Inner implements BranchNode {
     return child > 0 && Arrays.equals(separators[child - 1], key) ? child - 1 : child;
   }
 
-  /// The separators, which are not to be changed.
-  byte[][] separators() {
-    return separators;
-  }
-
   /// A copy of the children.
   Object[] children() {
     Object[] copy = new Object[children.length];

@@ -562,11 +562,6 @@ public final class LsmEngine implements Engine {
     return compaction.byLevel();
   }
 
-  /// Why the last compaction that failed did, or null.
-  public @Nullable Throwable compactionFailure() {
-    return compaction.failure();
-  }
-
   @Override
   public void stop() {
     ingest.stop();

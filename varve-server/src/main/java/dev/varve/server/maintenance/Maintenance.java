@@ -277,7 +277,7 @@ public final class Maintenance implements Executor, AutoCloseable {
         from ->
             from.backup(
                 directory,
-                (from == store ? options : new BackupOptions(true, false))
+                (from == store ? options : BackupOptions.defaults().withFull(true))
                     .withReplicaOf(clusterName()),
                 listener);
     return source == null ? backup.apply(store) : source.apply(backup);

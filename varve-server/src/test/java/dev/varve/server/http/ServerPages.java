@@ -131,7 +131,7 @@ abstract class ServerPages {
   void consumers_clients_slow_commands_and_advice_are_listed() {
     Store store = workbench.varve.store;
     long position = store.stats().visibleThrough();
-    try (ChangeFeed _ = store.changes(new FeedOptions(position, "<b>robot", Set.of()))) {
+    try (ChangeFeed _ = store.changes(FeedOptions.after(position).withConsumer("<b>robot"))) {
       workbench.redis.call("config set slowlog-log-slower-than 0");
       workbench.redis.call("client setname " + MARKUP, "set k v", "del k");
       workbench.redis.call("config set slowlog-log-slower-than 10000");

@@ -50,20 +50,6 @@ public final class SstableInspection {
   public static void describe(
       FileSystem fileSystem,
       Path file,
-      int itemsMax,
-      Map<String, String> properties,
-      List<Item> items,
-      List<String> problems)
-      throws IOException {
-    describe(fileSystem, file, StoreCipher.NONE, itemsMax, properties, items, problems);
-  }
-
-  /// As the other `describe`, for a file that may be encrypted.
-  ///
-  /// @throws IOException if an I/O error occurs
-  public static void describe(
-      FileSystem fileSystem,
-      Path file,
       StoreCipher cipher,
       int itemsMax,
       Map<String, String> properties,

@@ -87,11 +87,6 @@ public record SstableProperties(
     };
   }
 
-  /// Whether it concerns all keys from its first one on.
-  public boolean reachesBeyond() {
-    return largestEnd == RangeEnd.NONE;
-  }
-
   byte[] encode() {
     byte[] bytes = new byte[KEYS + smallestKey.length + largestKey.length];
     long[] longs = {

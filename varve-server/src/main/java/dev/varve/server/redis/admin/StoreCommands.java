@@ -203,7 +203,7 @@ final class StoreCommands {
   private static Reply backup(Call call, Args args) {
     Set<String> flags = flags(args, 3, "full", "every-commit");
     BackupOptions options =
-        new BackupOptions(flags.contains("full"), flags.contains("every-commit"));
+        new BackupOptions(flags.contains("full"), flags.contains("every-commit"), null);
     Maintenance maintenance = call.service.server.maintenance();
     return call.offload(maintenance, () -> Texts.json(maintenance.backup(args.text(2), options)));
   }
