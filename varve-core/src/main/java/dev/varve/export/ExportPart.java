@@ -1,7 +1,7 @@
 package dev.varve.export;
 
-import dev.varve.base.Varints;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,6 @@
 package dev.varve.kv;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -1,10 +1,10 @@
 package dev.varve.store;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.SortedRun;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 
 /// Gathers entries of a bulk load in memory and sorts them; of several with one key the last

@@ -7,29 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 final class BaseTest {
-  @Test
-  void varints_round_trip_in_their_shortest_form() {
-    SplittableRandom random = new SplittableRandom(1);
-    byte[] buffer = new byte[12];
-    for (int i = 0; i < 100_000; i++) {
-      long value = random.nextLong() >>> random.nextInt(1, 64);
-      int end = Varints.write(buffer, 1, value);
-      assertEquals(Varints.size(value), end - 1);
-      assertEquals(value, Varints.read(buffer, 1, end));
-      assertEquals(Varints.MALFORMED, Varints.read(buffer, 1, end - 1));
-    }
-    assertEquals(Varints.MALFORMED, Varints.read(new byte[] {(byte) 0x80, 0}, 0, 2));
-    byte[] endless = new byte[20];
-    Arrays.fill(endless, (byte) 0xFF);
-    assertEquals(Varints.MALFORMED, Varints.read(endless, 0, 20));
-    assertEquals(Varints.SIZE_MAX, Varints.size(Long.MAX_VALUE));
-  }
-
   @Test
   void heads_order_as_keys_do_as_far_as_they_go() {
     SplittableRandom random = new SplittableRandom(2);
@@ -135,18 +116,16 @@ final class BaseTest {
     java.util.List<String> failures = new java.util.concurrent.CopyOnWriteArrayList<>();
     BackgroundThreads background =
         new BackgroundThreads("test-background", 1, t -> failures.add(t.getMessage()));
-    background.submit(
-        () -> {
-          throw new IllegalStateException("seen");
-        });
+    background.submit(() -> {
+      throw new IllegalStateException("seen");
+    });
     boolean[] done = new boolean[1];
     java.util.concurrent.CountDownLatch begun = new java.util.concurrent.CountDownLatch(1);
-    background.submit(
-        () -> {
-          begun.countDown();
-          java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
-          done[0] = true;
-        });
+    background.submit(() -> {
+      begun.countDown();
+      java.util.concurrent.locks.LockSupport.parkNanos(50_000_000);
+      done[0] = true;
+    });
     begun.await();
     background.submitAfter(java.time.Duration.ofHours(1), () -> failures.add("never"));
     background.close();

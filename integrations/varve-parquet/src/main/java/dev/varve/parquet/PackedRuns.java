@@ -1,5 +1,6 @@
 package dev.varve.parquet;
 
+import dev.varve.kv.Varints;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -55,11 +56,7 @@ final class PackedRuns {
   }
 
   private void startRun() {
-    int header = 0;
-    for (int shift = 0, next = -1; next < 0; shift += 7) {
-      next = in.get();
-      header |= (next & 0x7f) << shift;
-    }
+    int header = (int) Varints.get(in);
     packed = (header & 1) != 0;
     left = packed ? Math.multiplyExact(header >>> 1, 8) : header >>> 1;
     if (packed) {

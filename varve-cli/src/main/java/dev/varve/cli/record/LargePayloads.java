@@ -2,6 +2,7 @@ package dev.varve.cli.record;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Varints;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -127,9 +128,7 @@ final class LargePayloads {
       UUID token = UUID.randomUUID();
       taken.put(token, large);
       ByteBuf packet = context.alloc().buffer().writeByte(start[0]);
-      for (int rest = start.length - 1 + TOKEN_BYTES; rest > 0; rest >>= 7) {
-        packet.writeByte(rest > 0x7f ? rest | 0x80 : rest);
-      }
+      Varints.put(packet::writeByte, start.length - 1 + TOKEN_BYTES);
       return packet
           .writeBytes(start, 1, start.length - 1)
           .writeLong(token.getMostSignificantBits())

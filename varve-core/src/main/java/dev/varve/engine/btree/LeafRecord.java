@@ -1,6 +1,7 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
+import dev.varve.kv.Varints;
 
 /// The bytes of a record, a revision of a key, in [LeafEntries].
 ///
@@ -65,12 +66,12 @@ final class LeafRecord {
       int valueOffset,
       int valueLength) {
     int to = writeHead(records, at, sequence | (valueLength < 0 ? TOMBSTONE : 0), older);
-    to = putLength(records, to, suffixLength);
+    to = Varints.write(records, to, suffixLength);
     if (valueLength < 0) {
       System.arraycopy(source, suffixOffset, records, to, suffixLength);
       return to + suffixLength;
     }
-    to = putLength(records, to, valueLength);
+    to = Varints.write(records, to, valueLength);
     System.arraycopy(source, suffixOffset, records, to, suffixLength);
     to += suffixLength;
     System.arraycopy(source, valueOffset, records, to, valueLength);
@@ -89,8 +90,8 @@ final class LeafRecord {
       int number,
       int valueLength) {
     int to = writeHead(records, at, sequence | LARGE, older);
-    to = putLength(records, to, suffixLength);
-    to = putLength(records, to, valueLength);
+    to = Varints.write(records, to, suffixLength);
+    to = Varints.write(records, to, valueLength);
     System.arraycopy(source, suffixOffset, records, to, suffixLength);
     to += suffixLength;
     Bytes.putInt(records, to, number);
@@ -204,32 +205,8 @@ final class LeafRecord {
         : length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
   }
 
-  private static int putLength(byte[] target, int offset, int length) {
-    int at = offset;
-    int rest = length;
-    while (rest >= 0x80) {
-      target[at++] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    target[at++] = (byte) rest;
-    return at;
-  }
-
   private static int getLength(byte[] source, int offset) {
     int first = source[offset];
-    if (first >= 0) {
-      return first;
-    }
-    int length = first & 0x7F;
-    int shift = 7;
-    int at = offset + 1;
-    while (true) {
-      int next = source[at++];
-      length |= (next & 0x7F) << shift;
-      if (next >= 0) {
-        return length;
-      }
-      shift += 7;
-    }
+    return first >= 0 ? first : (int) Varints.read(source, offset, source.length);
   }
 }

@@ -1,13 +1,13 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.engine.btree.heap.HeapLoad;
 import dev.varve.engine.btree.heap.ObjectKind;
 import dev.varve.engine.btree.heap.StoredObject;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.Prefetch;
-import dev.varve.base.Varints;
 import dev.varve.cache.ReadBuffers;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
+import dev.varve.kv.Varints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.engine.btree.heap.StoredObject;
 import dev.varve.kv.ByteSlice;
+import dev.varve.kv.Varints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

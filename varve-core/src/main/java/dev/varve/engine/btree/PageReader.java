@@ -1,10 +1,10 @@
 package dev.varve.engine.btree;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.engine.btree.PageCodec.LargeValues;
 import dev.varve.engine.btree.PageCodec.MalformedPage;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

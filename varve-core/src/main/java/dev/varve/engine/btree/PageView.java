@@ -1,9 +1,9 @@
 package dev.varve.engine.btree;
 
-import dev.varve.base.Varints;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

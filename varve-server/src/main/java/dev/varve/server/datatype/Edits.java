@@ -1,5 +1,7 @@
 package dev.varve.server.datatype;
 
+import dev.varve.kv.Varints;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -56,7 +58,7 @@ final class Edits {
   void added(long page, int position, long amount) {
     number((page << KIND_BITS) | ADDED);
     number(position);
-    number((amount << 1) ^ (amount >> 63));
+    number(Varints.zigzag(amount));
   }
 
   /// Records [Page#overwrite].
@@ -83,11 +85,7 @@ final class Edits {
 
   private void number(long value) {
     reserve(NUMBER_BYTES_MAX);
-    long rest = value;
-    for (; rest >>> 7 != 0; rest >>>= 7) {
-      bytes[length++] = (byte) (rest | 0x80);
-    }
-    bytes[length++] = (byte) rest;
+    length = Varints.write(bytes, length, value);
   }
 
   private void reserve(int count) {
@@ -148,7 +146,7 @@ final class Edits {
     void applyTo(Page target) {
       switch (kind) {
         case REPLACED -> target.replace(position, position + (int) amount, items);
-        case ADDED -> target.add(position, (amount >>> 1) ^ -(amount & 1));
+        case ADDED -> target.add(position, Varints.unzigzag(amount));
         case OVERWRITTEN -> target.overwrite(position, items[0]);
         default -> throw corrupt();
       }
@@ -163,15 +161,11 @@ final class Edits {
     }
 
     private long number() {
-      long value = 0;
-      for (int shift = 0; shift < Long.SIZE && in.hasRemaining(); shift += 7) {
-        byte next = in.get();
-        value |= (next & 0x7fL) << shift;
-        if (next >= 0) {
-          return value;
-        }
+      try {
+        return Varints.get(in);
+      } catch (BufferUnderflowException _) {
+        throw corrupt();
       }
-      throw corrupt();
     }
 
     private IllegalStateException corrupt() {

@@ -2,6 +2,7 @@ package dev.varve.sql.catalog;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.CollatedType;
 import dev.varve.sql.type.Collation;
 import dev.varve.sql.type.NumberListType;
@@ -132,19 +133,11 @@ public final class TaggedRecord {
       return number(tag, ids == null ? oid : Oids.renumbered(oid, ids));
     }
 
-    private void varint(long value) {
-      long rest = value;
-      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-        bytes.write((int) (rest & 0x7f) | 0x80);
-      }
-      bytes.write((int) rest);
-    }
-
     /// Writes bytes, unless they are null.
     public Writer bytes(int tag, byte @Nullable [] value) {
       if (value != null && tag < endTag) {
-        varint(tag);
-        varint(value.length);
+        Varints.put(bytes::write, tag);
+        Varints.put(bytes::write, value.length);
         bytes.writeBytes(value);
       }
       return this;
@@ -159,7 +152,7 @@ public final class TaggedRecord {
     public Writer numbers(int tag, Collection<? extends Number> values) {
       for (Number value : values) {
         Writer payload = new Writer(null, endTag);
-        payload.varint((value.longValue() << 1) ^ (value.longValue() >> 63));
+        Varints.put(payload.bytes::write, Varints.zigzag(value.longValue()));
         bytes(tag, payload.bytes.toByteArray());
       }
       return this;
@@ -233,8 +226,8 @@ public final class TaggedRecord {
     private Reader(ByteBuffer bytes, LongFunction<@Nullable SqlType> types) {
       this.types = types;
       while (bytes.hasRemaining()) {
-        long tag = varint(bytes);
-        long length = varint(bytes);
+        long tag = Varints.get(bytes);
+        long length = Varints.get(bytes);
         if (length < 0 || length > bytes.remaining()) {
           throw corrupt("field " + tag + " is cut short");
         }
@@ -243,21 +236,8 @@ public final class TaggedRecord {
       }
     }
 
-    private static long varint(ByteBuffer bytes) {
-      long value = 0;
-      for (int shift = 0; shift < Long.SIZE; shift += 7) {
-        byte next = bytes.get();
-        value |= (next & 0x7fL) << shift;
-        if (next >= 0) {
-          return value;
-        }
-      }
-      throw corrupt("a number is too long");
-    }
-
     private static long signed(ByteBuffer payload) {
-      long zigzag = varint(payload);
-      return (zigzag >>> 1) ^ -(zigzag & 1);
+      return Varints.unzigzag(Varints.get(payload));
     }
 
     private static byte[] array(ByteBuffer payload) {

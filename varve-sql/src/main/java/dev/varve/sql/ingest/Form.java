@@ -2,6 +2,7 @@ package dev.varve.sql.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.Json;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -85,7 +86,7 @@ public enum Form {
     return switch (this) {
       case BYTES, WHOLE -> ByteRange.view(value instanceof LongArray array ? array.bytes() : value);
       case SKIP -> ByteBuffer.allocate(0);
-      case VARINT -> varint(bits(value));
+      case VARINT -> Varints.put(ByteBuffer.allocate(10), bits(value)).flip();
       case UTF8 -> utf8((String) value);
       case DIGITS -> {
         BigDecimal number = new BigDecimal(value.toString()).stripTrailingZeros();
@@ -104,14 +105,5 @@ public enum Form {
 
   private static ByteBuffer utf8(String text) {
     return ByteBuffer.wrap(text.getBytes(UTF_8));
-  }
-
-  private static ByteBuffer varint(long bits) {
-    ByteBuffer out = ByteBuffer.allocate(10);
-    long rest = bits;
-    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    return out.put((byte) rest).flip();
   }
 }

@@ -2,6 +2,7 @@ package dev.varve.sql.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Json;
 import java.io.ByteArrayOutputStream;
@@ -45,11 +46,7 @@ public final class Template {
     }
 
     void number(int value) {
-      int rest = value;
-      for (; rest > 0x7f; rest >>>= 7) {
-        write(rest | 0x80);
-      }
-      write(rest);
+      Varints.put(this::write, value);
     }
 
     void literal(byte[] part) {
@@ -174,14 +171,7 @@ public final class Template {
     }
 
     private int number() {
-      int value = 0;
-      for (int shift = 0; ; shift += 7) {
-        byte next = in.get();
-        value |= (next & 0x7f) << shift;
-        if (next >= 0) {
-          return value;
-        }
-      }
+      return (int) Varints.get(in);
     }
 
     boolean fill(Map<Integer, Object> values) {

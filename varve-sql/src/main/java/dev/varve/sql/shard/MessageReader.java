@@ -2,6 +2,7 @@ package dev.varve.sql.shard;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.TaggedRecord;
@@ -16,6 +17,7 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.ValueCodec;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -50,15 +52,11 @@ public final class MessageReader {
 
   /// Reads an integer.
   public long number() {
-    long value = 0;
-    for (int shift = 0; shift < Long.SIZE && bytes.hasRemaining(); shift += 7) {
-      byte next = bytes.get();
-      value |= (next & 0x7fL) << shift;
-      if (next >= 0) {
-        return (value >>> 1) ^ -(value & 1);
-      }
+    try {
+      return Varints.unzigzag(Varints.get(bytes));
+    } catch (BufferUnderflowException _) {
+      throw malformed();
     }
-    throw malformed();
   }
 
   /// Reads an integer that was an `int`.

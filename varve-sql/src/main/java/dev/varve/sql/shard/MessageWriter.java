@@ -1,5 +1,6 @@
 package dev.varve.sql.shard;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.setting.Notice;
@@ -57,11 +58,7 @@ public final class MessageWriter {
   /// Writes an integer.
   public MessageWriter number(long value) {
     reserve(10);
-    long rest = (value << 1) ^ (value >> 63);
-    for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-      buffer[size++] = (byte) (rest | 0x80);
-    }
-    buffer[size++] = (byte) rest;
+    size = Varints.write(buffer, size, Varints.zigzag(value));
     return this;
   }
 

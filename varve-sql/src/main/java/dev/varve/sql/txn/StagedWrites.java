@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.KeyspaceView;
+import dev.varve.kv.Varints;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -110,9 +111,9 @@ public final class StagedWrites {
     int header = 1 + size(version.statement()) + size(version.position()) + size(back);
     ByteBuffer out = ByteBuffer.allocate(header + (value == null ? 0 : value.length));
     out.put((byte) (locks | HAS_VERSION | (value == null ? 0 : HAS_VALUE)));
-    putNumber(out, version.statement());
-    putNumber(out, version.position());
-    putNumber(out, back);
+    Varints.put(out, version.statement());
+    Varints.put(out, version.position());
+    Varints.put(out, back);
     return value == null ? out.array() : out.put(value).array();
   }
 
@@ -125,9 +126,9 @@ public final class StagedWrites {
       return null;
     }
     ByteBuffer in = ByteBuffer.wrap(stored).position(1);
-    int statement = (int) getNumber(in);
-    long position = getNumber(in);
-    long back = getNumber(in);
+    int statement = (int) Varints.get(in);
+    long position = Varints.get(in);
+    long back = Varints.get(in);
     return new WriteSet.Version(
         (stored[0] & HAS_VALUE) == 0
             ? null
@@ -140,25 +141,6 @@ public final class StagedWrites {
 
   private static int size(long number) {
     return Math.max(1, Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(number), 7));
-  }
-
-  private static void putNumber(ByteBuffer out, long number) {
-    long rest = number;
-    for (; rest >= 0x80; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    out.put((byte) rest);
-  }
-
-  private static long getNumber(ByteBuffer in) {
-    long number = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      number |= (next & 0x7FL) << shift;
-      if (next >= 0) {
-        return number;
-      }
-    }
   }
 
   /// Returns the last write to a key that was not undone, or null.

@@ -1,6 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.kv.KeyWriter;
+import dev.varve.kv.Varints;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -71,22 +72,11 @@ public final class Members {
 
   /// Appends an unsigned number in groups of seven bits, the lowest first.
   static void storeCount(ByteArrayOutputStream out, int count) {
-    int rest = count;
-    for (; (rest & ~0x7f) != 0; rest >>>= 7) {
-      out.write(rest | 0x80);
-    }
-    out.write(rest);
+    Varints.put(out::write, Integer.toUnsignedLong(count));
   }
 
   static int loadCount(ByteBuffer in) {
-    int count = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = in.get();
-      count |= (next & 0x7f) << shift;
-      if (next >= 0) {
-        return count;
-      }
-    }
+    return (int) Varints.get(in);
   }
 
   /// Wraps a stored array or row, and checks its version.

@@ -1,7 +1,7 @@
 package dev.varve.engine.btree.heap;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
+import dev.varve.kv.Varints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -1,12 +1,12 @@
 package dev.varve.engine.btree.heap;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.engine.btree.heap.MapEdit.Move;
 import dev.varve.format.EditFile;
 import dev.varve.format.StoreId;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.varve.engine.lsm.blob;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.kv.LimitException;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -118,8 +119,8 @@ final class RecordArena {
         1
             + sequenceBytes
             + (older == 0 ? 0 : LINKS_BYTES)
-            + lengthBytes(keyLength)
-            + (valueLength < 0 ? 0 : lengthBytes(valueLength) + valueLength)
+            + Varints.size(keyLength)
+            + (valueLength < 0 ? 0 : Varints.size(valueLength) + valueLength)
             + keyLength;
     int address = allocate(bytes);
     byte[] array = array(address);
@@ -133,9 +134,9 @@ final class RecordArena {
       putLinks(array, at, older);
       at += LINKS_BYTES;
     }
-    at = putLength(array, at, keyLength);
+    at = Varints.write(array, at, keyLength);
     if (valueLength >= 0) {
-      at = putLength(array, at, valueLength);
+      at = Varints.write(array, at, valueLength);
     }
     System.arraycopy(source, keyOffset, array, at, keyLength);
     if (valueLength > 0) {
@@ -153,36 +154,14 @@ final class RecordArena {
     Bytes.putInt(array, at + DEPTH, depth + 1);
   }
 
-  private static int lengthBytes(int length) {
-    return (38 - Integer.numberOfLeadingZeros(length | 1)) / 7;
-  }
-
-  private static int putLength(byte[] array, int offset, int length) {
-    int at = offset;
-    int rest = length;
-    while (rest >= 0x80) {
-      array[at++] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    array[at++] = (byte) rest;
-    return at;
-  }
-
   /** Reads a length at the low end, and the offset behind it at the high end. */
   private static long lengthAndEnd(byte[] array, int offset) {
     int first = array[offset];
     if (first >= 0) {
       return (long) (offset + 1) << 32 | first;
     }
-    int at = offset + 1;
-    int length = first & 0x7F;
-    for (int shift = 7; ; shift += 7) {
-      int b = array[at++];
-      length |= (b & 0x7F) << shift;
-      if (b >= 0) {
-        return (long) at << 32 | length;
-      }
-    }
+    long length = Varints.read(array, offset, array.length);
+    return (long) (offset + Varints.size(length)) << 32 | length;
   }
 
   private int allocate(int bytes) {

@@ -1,7 +1,7 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
+import dev.varve.kv.Varints;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -2,9 +2,9 @@ package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
-import dev.varve.base.Varints;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

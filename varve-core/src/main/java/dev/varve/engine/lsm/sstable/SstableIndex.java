@@ -1,6 +1,6 @@
 package dev.varve.engine.lsm.sstable;
 
-import dev.varve.base.Varints;
+import dev.varve.kv.Varints;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package dev.varve.engine.lsm.sstable;
 
-import dev.varve.base.Varints;
 import dev.varve.crypto.StoreCipher;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
@@ -9,6 +8,7 @@ import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.Varints;
 import dev.varve.kv.VarveException;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,6 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
 import dev.varve.filter.FilterShape;
@@ -12,6 +11,7 @@ import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.AtomicFile;
 import dev.varve.kv.Limits;
+import dev.varve.kv.Varints;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package dev.varve.engine.lsm.version;
 
 import dev.varve.base.Bytes;
-import dev.varve.base.Varints;
 import dev.varve.engine.lsm.version.SstableMeta.Counts;
 import dev.varve.engine.lsm.version.VersionEdit.Added;
 import dev.varve.engine.lsm.version.VersionEdit.BlobChange;
 import dev.varve.engine.lsm.version.VersionEdit.Removed;
 import dev.varve.kv.CorruptionException;
+import dev.varve.kv.Varints;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

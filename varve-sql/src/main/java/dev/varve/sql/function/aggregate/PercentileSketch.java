@@ -1,5 +1,6 @@
 package dev.varve.sql.function.aggregate;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.function.Builtins;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.SqlType;
@@ -157,18 +158,10 @@ final class PercentileSketch {
     ByteBuffer out = ByteBuffer.allocate(18 + 14 * size);
     out.put(VERSION).put((byte) level).putDouble(min).putDouble(max);
     for (int i = 0; i < size; i++) {
-      write(out, bins[i] - (i == 0 ? -NAN : bins[i - 1]));
-      write(out, counts[i]);
+      Varints.put(out, bins[i] - (i == 0 ? -NAN : bins[i - 1]));
+      Varints.put(out, counts[i]);
     }
     return Arrays.copyOf(out.array(), out.position());
-  }
-
-  private static void write(ByteBuffer out, long number) {
-    long rest = number;
-    for (; rest > 0x7f; rest >>>= 7) {
-      out.put((byte) (rest | 0x80));
-    }
-    out.put((byte) rest);
   }
 
   static PercentileSketch decode(byte[] bytes) {
@@ -194,12 +187,7 @@ final class PercentileSketch {
 
   /// Reads a number from 1 to `max`.
   private static long read(ByteBuffer in, long max) {
-    long number = 0;
-    for (int shift = 0, next = -1; next < 0; shift += 7) {
-      require(shift < Long.SIZE - 1);
-      next = in.get();
-      number |= (next & 0x7fL) << shift;
-    }
+    long number = Varints.get(in);
     require(number >= 1 && number <= max);
     return number;
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.storage.changes;
 import static dev.varve.sql.storage.changes.LoggedCommit.CHUNK_BYTES;
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.Varints;
 import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.storage.Participant;
@@ -63,13 +64,13 @@ final class ChangeBuffer implements Participant {
   }
 
   ChangeBuffer number(int number) {
-    int rest = number;
-    do {
-      makeSpace();
-      tail[used++] = (byte) ((rest & 0x7f) | (rest >>> 7 == 0 ? 0 : 0x80));
-      rest >>>= 7;
-    } while (rest != 0);
+    Varints.put(this::put, Integer.toUnsignedLong(number));
     return this;
+  }
+
+  private void put(int next) {
+    makeSpace();
+    tail[used++] = (byte) next;
   }
 
   ChangeBuffer value(byte @Nullable [] value) {

@@ -1,9 +1,11 @@
 package dev.varve.sql.storage.changes;
 
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,13 +56,10 @@ final class RecordInput {
   }
 
   int number() {
-    int number = 0;
-    for (int shift = 0; ; shift += 7) {
-      byte next = chunk().get();
-      number |= (next & 0x7f) << shift;
-      if (next >= 0) {
-        return number;
-      }
+    try {
+      return (int) Varints.get(() -> chunk().get());
+    } catch (BufferUnderflowException _) {
+      throw corrupt();
     }
   }
 

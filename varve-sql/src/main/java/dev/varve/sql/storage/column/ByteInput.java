@@ -1,7 +1,9 @@
 package dev.varve.sql.storage.column;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.nio.BufferUnderflowException;
 
 /// Reads a part of a segment, and rejects what lies outside it.
 public final class ByteInput {
@@ -41,13 +43,11 @@ public final class ByteInput {
   }
 
   long number() {
-    long bits = 0;
-    int next = 0x80;
-    for (int shift = 0; next >= 0x80; shift += 7) {
-      next = get();
-      bits |= (next & 0x7fL) << shift;
+    try {
+      return Varints.unzigzag(Varints.get(this::get));
+    } catch (BufferUnderflowException _) {
+      throw corrupt();
     }
-    return (bits >>> 1) ^ -(bits & 1);
   }
 
   /// Reads a number from 0 to `max`.

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.column;
 
+import dev.varve.kv.Varints;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -36,11 +37,7 @@ public final class ByteOutput {
   /// Writes a zigzag varint.
   ByteOutput number(long value) {
     reserve(10);
-    long rest = (value << 1) ^ (value >> 63);
-    for (; rest >>> 7 != 0; rest >>>= 7) {
-      bytes[size++] = (byte) (rest | 0x80);
-    }
-    bytes[size++] = (byte) rest;
+    size = Varints.write(bytes, size, Varints.zigzag(value));
     return this;
   }
 
