@@ -17,6 +17,14 @@ final class Bcrypt extends BcryptFunction {
     return new Bcrypt(cost).internalHash(password, salt).getResult();
   }
 
+  /// `$2a$` alters the hash of some passwords with the byte 0xFF, which UTF-8 never has. The
+  /// library would wrongly alter that of any other non-ASCII password too.
+  @Override
+  protected byte[] cryptRaw(
+      byte[] password, byte[] salt, int cost, boolean extendsSign, int alteration) {
+    return super.cryptRaw(password, salt, cost, extendsSign, 0);
+  }
+
   @Override
   protected void key(byte[] key, boolean extendsSign, int[] subkeys, int[] boxes) {
     WorkMeter.spend(WorkMeter.INTERVAL / 2);
