@@ -5,8 +5,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/// Decodes a Snappy block. Most Parquet files use Snappy, and the fast libraries for it make the
-/// JVM warn about native code or `sun.misc.Unsafe`. Commons Compress is nine times slower.
+/// Decodes a Snappy block. The libraries for this use native code or `sun.misc.Unsafe`, and both
+/// make the JVM print a warning.
 ///
 /// @source google/snappy, format_description.txt
 final class Snappy {

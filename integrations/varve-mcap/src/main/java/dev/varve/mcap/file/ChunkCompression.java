@@ -59,7 +59,7 @@ public enum ChunkCompression {
       return new ZstdStream(packed);
     }
 
-    /// A whole chunk is its own window, so it needs no stream and has no limit on the window.
+    // A whole chunk is its own window, so it needs no stream and has no limit on the window.
     @Override
     ByteBuffer expand(byte[] source, byte[] target, boolean cutOff) throws IOException {
       if (cutOff) {
