@@ -1,5 +1,6 @@
 package dev.varve.sync.protocol;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.ValueCodec;
@@ -7,6 +8,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -57,11 +59,7 @@ public final class Bytes {
 
     /// Writes an unsigned LEB128 number.
     public Out number(long value) {
-      long rest = value;
-      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-        write((int) (rest & 0x7f) | 0x80);
-      }
-      write((int) rest);
+      Varints.put(this::write, value);
       return this;
     }
 
@@ -92,18 +90,11 @@ public final class Bytes {
 
   public record In(ByteBuffer buffer) {
     public long number() {
-      long value = 0;
-      for (int shift = 0; shift < Long.SIZE; shift += 7) {
-        if (!buffer.hasRemaining()) {
-          throw invalid("it ends early");
-        }
-        int next = buffer.get();
-        value |= (next & 0x7fL) << shift;
-        if (next >= 0) {
-          return value;
-        }
+      try {
+        return Varints.get(buffer);
+      } catch (BufferUnderflowException _) {
+        throw invalid(buffer.hasRemaining() ? "a number is too long" : "it ends early");
       }
-      throw invalid("a number is too long");
     }
 
     /// Reads a number from 0 to `max`.

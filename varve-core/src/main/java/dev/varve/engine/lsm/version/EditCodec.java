@@ -203,6 +203,7 @@ final class EditCodec {
       return bytes;
     }
 
+    @SuppressWarnings("NullAway") // A compact constructor's class file lacks the @Nullable of `to`.
     SstableMeta sstable() {
       int begin = at;
       long number = number();
