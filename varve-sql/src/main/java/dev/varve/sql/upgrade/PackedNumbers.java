@@ -1,5 +1,6 @@
 package dev.varve.sql.upgrade;
 
+import dev.varve.kv.Varints;
 import dev.varve.sql.storage.column.ByteInput;
 import dev.varve.sql.storage.column.ColumnChunk;
 import java.nio.ByteBuffer;
@@ -53,13 +54,7 @@ final class PackedNumbers {
   }
 
   static long number(ByteBuffer in) {
-    long bits = 0;
-    byte next = -1;
-    for (int shift = 0; next < 0; shift += 7) {
-      next = in.get();
-      bits |= (next & 0x7fL) << shift;
-    }
-    return (bits >>> 1) ^ -(bits & 1);
+    return Varints.unzigzag(Varints.get(in));
   }
 
   /// Returns the bits of doubles. Most are stored as digits, and the correction that restores the
