@@ -11,12 +11,10 @@ import dev.varve.server.reply.Reply;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
-import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.Setting;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
-import dev.varve.sql.syntax.Splitter;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
@@ -61,7 +59,7 @@ public final class ScriptSession implements AutoCloseable {
   private final SqlService service;
   private final Principal principal;
   private final FileTransfer files;
-  private volatile @Nullable SqlClient client;
+  private volatile @Nullable PagedSession pages;
   private volatile boolean closed;
 
   /// Set once the session has moved to the leader.
@@ -72,8 +70,10 @@ public final class ScriptSession implements AutoCloseable {
   /// Whether the last reply is an error that the leader would not have.
   private volatile boolean needsLeader;
 
-  private @Nullable SqlResult result;
-  private int offset;
+  /// The columns of the last statement, and the number of rows that it changed.
+  private List<ResultColumn> columns = List.of();
+
+  private long changed;
 
   /// The notices of the last script that the client has not fetched.
   private final List<Notice> notices = new ArrayList<>();
@@ -93,7 +93,7 @@ public final class ScriptSession implements AutoCloseable {
   /// Continues a session that has moved here from another node. Throws if it cannot be opened.
   public static ScriptSession resume(SqlService service, Principal principal, SessionState state) {
     ScriptSession script = new ScriptSession(service, principal);
-    script.client = service.resume(principal, state);
+    script.pages = new PagedSession(service, service.resume(principal, state));
     return script;
   }
 
@@ -140,7 +140,7 @@ public final class ScriptSession implements AutoCloseable {
   /// Returns null if the session cannot move now. The next reply then has the reason.
   private @Nullable SessionState state() {
     try {
-      return files.isRunning() ? null : client().state();
+      return files.isRunning() ? null : pages().client().state();
     } catch (SqlException _) {
       return null;
     }
@@ -153,8 +153,7 @@ public final class ScriptSession implements AutoCloseable {
     }
     tunnel = opened;
     synchronized (this) {
-      closeResult();
-      client().close();
+      pages().close();
     }
     if (closed) {
       opened.close();
@@ -191,13 +190,15 @@ public final class ScriptSession implements AutoCloseable {
 
   /// Runs an action in place of a statement, and turns its failure into a reply.
   synchronized Reply withClient(Function<SqlClient, Reply> action) {
-    closeResult();
-    offset = 0;
     notices.clear();
-    return reply(open -> {
-      open.checkReturnedRows(_ -> {});
-      return action.apply(open);
-    });
+    List<Reply> replies = new ArrayList<>(1);
+    return reply(
+        open ->
+            open.perform(() -> {
+              open.client().checkReturnedRows(_ -> {});
+              replies.add(action.apply(open.client()));
+            }),
+        _ -> replies.getFirst());
   }
 
   public String user() {
@@ -206,36 +207,17 @@ public final class ScriptSession implements AutoCloseable {
 
   /// Runs statements until one fails, and returns the first page of the last result.
   private synchronized Reply run(byte[] script) {
-    return reply(open -> {
-      closeResult();
-      notices.clear();
-      String text = open.standard(Utf8.decode(script, 0, script.length));
-      offset = 0;
-      if (Splitter.isSingle(text)) {
-        execute(open, text, true);
-      } else {
-        for (Splitter statements = new Splitter(text); statements.hasNext(); ) {
-          String statement = statements.next();
-          offset = statements.offset();
-          execute(open, statement, !statements.hasNext());
-        }
-      }
-      return page(open);
-    });
+    notices.clear();
+    columns = List.of();
+    changed = 0;
+    Rows rows = new Rows();
+    return reply(
+        open -> open.run(() -> open.client().standard(Utf8.decode(script, 0, script.length)), rows),
+        rows::toReply);
   }
 
-  private void execute(SqlClient open, String sql, boolean last) {
-    closeResult();
-    keepNotices(open);
-    Command command = open.prepare(sql);
-    checked = command.target().statement().changesRows();
-    open.checkReturnedRows(last ? this::admit : _ -> {});
-    open.start();
-    result = open.execute(command, new Object[0]);
-  }
-
-  private void keepNotices(SqlClient open) {
-    open.takeNotices().stream().limit(NOTICES_MAX - notices.size()).forEach(notices::add);
+  private void keep(List<Notice> raised) {
+    raised.stream().limit(NOTICES_MAX - notices.size()).forEach(notices::add);
   }
 
   /// Returns the level, SQLSTATE and message of each notice.
@@ -269,14 +251,15 @@ public final class ScriptSession implements AutoCloseable {
 
   /// Returns the next page.
   private synchronized Reply next() {
-    return reply(this::page);
+    Rows rows = new Rows();
+    return reply(open -> open.next(rows), rows::toReply);
   }
 
-  private synchronized SqlClient client() {
-    SqlClient open = client;
+  private synchronized PagedSession pages() {
+    PagedSession open = pages;
     if (open == null) {
-      open = service.connect(principal, true);
-      client = open;
+      open = new PagedSession(service, service.connect(principal, true));
+      pages = open;
     }
     if (closed) {
       open.close();
@@ -284,36 +267,26 @@ public final class ScriptSession implements AutoCloseable {
     return open;
   }
 
-  private Reply reply(Function<SqlClient, Reply> action) {
-    SqlClient open = null;
+  private Reply reply(
+      Function<PagedSession, PagedSession.@Nullable Failure> call,
+      Function<PagedSession, Reply> success) {
     needsLeader = false;
+    PagedSession open;
     try {
-      open = client();
-      open.received();
-      try {
-        return action.apply(open);
-      } finally {
-        try {
-          keepNotices(open);
-          open.confirm();
-        } finally {
-          principal.charge(-charged);
-          charged = 0;
-        }
-      }
-    } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-      closeResult();
-      SqlException error = Failures.translate(e);
-      needsLeader = open != null && open.needsLeader(error);
-      if (open != null && !(needsLeader && service.forwards())) {
-        open.fail();
-      }
-      // A broken session stays, so that the rest of its transaction fails too.
-      return failure(
-          error,
-          error.position() < 0 ? -1 : offset + error.position(),
-          open != null && open.inTransaction());
+      open = pages();
+    } catch (RuntimeException e) {
+      return failure(Failures.translate(e), -1, false);
     }
+    PagedSession.Failure failed = call.apply(open);
+    principal.charge(-charged);
+    charged = 0;
+    keep(open.client().takeNotices());
+    if (failed == null) {
+      return success.apply(open);
+    }
+    needsLeader = failed.needsLeader();
+    // A broken session stays, so that the rest of its transaction fails too.
+    return failure(failed.error(), failed.position(), open.client().inTransaction());
   }
 
   /// Returns the reply for an error at a position of the script, or at -1.
@@ -327,29 +300,57 @@ public final class ScriptSession implements AutoCloseable {
             + new String(error.reasonAndDetail().getBytes(UTF_8), ISO_8859_1));
   }
 
-  private Reply page(SqlClient open) {
-    SqlResult current = result == null ? SqlResult.of(List.of(), List.of()) : result;
-    List<ResultColumn> columns = current.columns();
-    List<Reply> rows = new ArrayList<>();
-    boolean more = true;
-    long pageBytes = Math.min(PAGE_BYTES, service.rowBytesMax() / 8);
-    for (long bytes = 0; more && rows.size() < PAGE_ROWS && bytes < pageBytes; ) {
-      Object[] row = current.next();
-      more = row != null;
-      if (row != null) {
-        if (!checked) {
-          admit(row);
-        }
-        List<Reply> cells = new ArrayList<>();
-        for (int i = 0; i < row.length; i++) {
-          byte[] text =
-              row[i] == null ? null : text(row[i], columns.get(i).type(), open).getBytes(UTF_8);
-          bytes += 16 + (text == null ? 0 : text.length);
-          cells.add(Reply.bulk(text));
-        }
-        rows.add(Reply.array(cells));
-      }
+  /// Collects the rows of the last statement as text.
+  private final class Rows implements PagedSession.Page {
+    private final List<Reply> rows = new ArrayList<>();
+    private final long bytesMax = Math.min(PAGE_BYTES, service.rowBytesMax() / 8);
+    private long bytes;
+    private boolean shown = true;
+
+    @Override
+    public void starting(Command command, boolean last) {
+      shown = last;
+      checked = command.target().statement().changesRows();
+      pages().client().checkReturnedRows(last ? ScriptSession.this::admit : _ -> {});
     }
+
+    @Override
+    public void begin(List<ResultColumn> described) {
+      columns = shown ? described : List.of();
+    }
+
+    @Override
+    public boolean add(@Nullable Object[] row, List<ResultColumn> described) {
+      if (!shown) {
+        return false;
+      }
+      if (!checked) {
+        admit(row);
+      }
+      Settings settings = pages().client().settings();
+      List<Reply> cells = new ArrayList<>();
+      for (int i = 0; i < row.length; i++) {
+        byte[] text =
+            row[i] == null ? null : text(row[i], described.get(i).type(), settings).getBytes(UTF_8);
+        bytes += 16 + (text == null ? 0 : text.length);
+        cells.add(Reply.bulk(text));
+      }
+      rows.add(Reply.array(cells));
+      return rows.size() < PAGE_ROWS && bytes < bytesMax;
+    }
+
+    @Override
+    public void ended(PagedSession.Ran statement, List<Notice> raised) {
+      changed = statement.changed();
+      keep(raised);
+    }
+
+    Reply toReply(PagedSession open) {
+      return page(open, rows);
+    }
+  }
+
+  private Reply page(PagedSession open, List<Reply> rows) {
     List<Reply> page =
         new ArrayList<>(
             List.of(
@@ -358,13 +359,13 @@ public final class ScriptSession implements AutoCloseable {
                         .map(column ->
                             Reply.array(
                                 Reply.bulk(column.name().getBytes(UTF_8)),
-                                Reply.bulk(releasedKind(column.type()).name())))
+                                Reply.bulk(sentKind(column.type()).name())))
                         .toList()),
                 Reply.array(rows),
-                Reply.of(current.updateCount()),
-                Reply.of(more),
-                Reply.of(open.inTransaction())));
-    Settings settings = open.settings();
+                Reply.of(changed),
+                Reply.of(open.hasMore()),
+                Reply.of(open.client().inTransaction())));
+    Settings settings = open.client().settings();
     Settings defaults = new Settings();
     List<Reply> formats = new ArrayList<>();
     for (Setting<?> setting : FORMATS) {
@@ -373,7 +374,6 @@ public final class ScriptSession implements AutoCloseable {
         formats.add(Reply.bulk(settings.show(setting).getBytes(UTF_8)));
       }
     }
-    keepNotices(open);
     if (!formats.isEmpty() || !notices.isEmpty()) {
       page.add(Reply.array(formats));
     }
@@ -383,25 +383,18 @@ public final class ScriptSession implements AutoCloseable {
     return Reply.array(page);
   }
 
-  /// The client reads values of a released kind back, so only the others are written as it shows
+  /// The client reads values that keep their kind back, so only the others are written as it shows
   /// them.
-  private static String text(Object value, SqlType type, SqlClient open) {
+  private static String text(Object value, SqlType type, Settings settings) {
     return Values.toText(
-        value, type, releasedKind(type) == type.kind() ? TypeContext.DEFAULT : open.settings());
-  }
-
-  private void closeResult() {
-    if (result != null) {
-      result.close();
-      result = null;
-    }
+        value, type, sentKind(type) == type.kind() ? TypeContext.DEFAULT : settings);
   }
 
   /// Cancels the running statement.
   public void cancel() {
     files.cancel();
     Optional.ofNullable(tunnel).ifPresent(Tunnel::cancel);
-    SqlClient open = client;
+    PagedSession open = pages;
     if (open != null) {
       open.cancel();
     }
@@ -413,9 +406,9 @@ public final class ScriptSession implements AutoCloseable {
     closed = true;
     files.close();
     Optional.ofNullable(tunnel).ifPresent(Tunnel::close);
-    SqlClient open = client;
+    PagedSession open = pages;
     if (open != null) {
-      open.abort();
+      open.client().abort();
       try {
         service
             .workers()
@@ -430,8 +423,8 @@ public final class ScriptSession implements AutoCloseable {
     }
   }
 
-  /// Returns the kind that a client of any release reads the type's text as.
-  private static SqlType.Kind releasedKind(SqlType type) {
+  /// Returns the kind that the client reads the type's text as.
+  private static SqlType.Kind sentKind(SqlType type) {
     return type.isJson() ? SqlType.Kind.JSON : SqlType.of(type.kind()).kind();
   }
 }
