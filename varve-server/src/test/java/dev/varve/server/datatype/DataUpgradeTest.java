@@ -6,16 +6,36 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.fs.CrashImage;
+import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.EngineKind;
+import dev.varve.kv.KeyRange;
+import dev.varve.kv.Keyspace;
+import dev.varve.kv.KeyspaceOptions;
+import dev.varve.kv.Store;
+import dev.varve.kv.WriteBatch;
+import dev.varve.server.TestClient;
+import dev.varve.server.TestServer;
+import dev.varve.server.command.Args;
+import dev.varve.server.compat.ReplyText;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
+import dev.varve.server.writepath.Committer;
+import dev.varve.server.writepath.LocalCommitter;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Converts the journals of sorted sets. A batch is atomic and never splits a command, so a power
@@ -62,6 +82,76 @@ class DataUpgradeTest {
     assertTrue(commands > 12, commands + " commands");
     assertConverted(SETS);
     assertEquals(entries, shard.settle());
+  }
+
+  @Test
+  @Tag("slow")
+  void a_server_finishes_the_upgrade_after_a_power_cut_at_any_commit() {
+    MemoryFileSystem disk = new MemoryFileSystem();
+    Store store = open(disk);
+    for (String name : List.of("keys", "parts", "state")) {
+      EngineKind engine = name.equals("state") ? EngineKind.RBTREE : EngineKind.LSM;
+      Keyspace table = store.layerKeyspace("redis", name, KeyspaceOptions.of(engine));
+      shard.tables.get(name).forEach(table::put);
+    }
+    List<MemoryFileSystem> cuts = new CopyOnWriteArrayList<>();
+    Committer cutting =
+        new Committer() {
+          private final Committer local = new LocalCommitter(store);
+
+          @Override
+          public long term() {
+            return 0;
+          }
+
+          @Override
+          public CompletableFuture<?> commit(long term, WriteBatch batch) {
+            CompletableFuture<?> done = local.commit(term, batch);
+            cuts.add(disk.crash(new CrashImage(cuts.size(), CrashImage.Mode.TORN_SECTORS)));
+            return done;
+          }
+
+          @Override
+          public CompletableFuture<?> readBarrier(long term, boolean plainKeyspaces) {
+            return local.readBarrier(term, plainKeyspaces);
+          }
+
+          @Override
+          public boolean appliesImmediately() {
+            return local.appliesImmediately();
+          }
+        };
+    assertServerConverts(store, cutting);
+    assertTrue(cuts.size() > 12, cuts.size() + " commits");
+    for (MemoryFileSystem cut : cuts) {
+      Store restarted = open(cut);
+      assertServerConverts(restarted, new LocalCommitter(restarted));
+    }
+  }
+
+  private static Store open(MemoryFileSystem disk) {
+    return Varve.builder(Path.of("/store")).fileSystem(disk).open();
+  }
+
+  private void assertServerConverts(Store store, Committer committer) {
+    List<String> ordered = SETS.stream().map(key -> shard.run("zrange " + key + " 0 -1")).toList();
+    try (TestServer server = new TestServer(store, committer, SMALL_STEPS, "http-port=off")) {
+      TestClient client = server.connect();
+      Supplier<List<String>> served =
+          () ->
+              SETS.stream()
+                  .map(key -> Args.of("zrange", key, "0", "-1"))
+                  .map(command -> ReplyText.of(client.resp.call(command)))
+                  .toList();
+      assertEquals(ordered, served.get());
+      Keyspace state = store.findLayerKeyspace("redis", "state").orElseThrow();
+      TestServer.await(() -> state.get(new byte[] {'h'})[7] == RawData.VERSION);
+      assertEquals(ordered, served.get());
+      for (var entry :
+          store.findLayerKeyspace("redis", "keys").orElseThrow().entries(KeyRange.all(), 100)) {
+        assertEquals(0, RawData.sortedSetTag(entry.value()));
+      }
+    }
   }
 
   @Test
