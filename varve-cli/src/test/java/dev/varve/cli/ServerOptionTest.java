@@ -89,14 +89,14 @@ final class ServerOptionTest {
   }
 
   @Test
-  void commands_on_local_files_say_that_they_ignore_the_server() {
+  void commands_on_local_files_reject_a_server() {
     store.backup(files.resolve("backups"));
     for (String line : List.of("backups @backups", "prune @backups --last 1", "keygen @key")) {
       Ran ran = remote(line);
-      assertEquals(0, ran.code(), ran::toString);
-      assertTrue(ran.err().contains("--server is ignored"), ran::toString);
+      assertEquals(2, ran.code(), ran::toString);
+      assertTrue(ran.err().contains("remove --server"), ran::toString);
     }
-    assertTrue(Files.exists(files.resolve("key")));
+    assertFalse(Files.exists(files.resolve("key")));
   }
 
   @Test

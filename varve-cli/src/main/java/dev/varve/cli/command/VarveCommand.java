@@ -37,7 +37,7 @@ public final class VarveCommand implements Runnable {
                   + " rotate-key load import export snapshots consumers")
               .split(" ", -1));
 
-  /// Commands on local files, which accept `--server` as they did in release 0.1.1.
+  /// Commands on this machine's files, which need no store.
   private static final Set<String> FILES_ONLY = Set.of("backups", "prune", "keygen");
 
   private final Console console;
@@ -125,7 +125,7 @@ public final class VarveCommand implements Runnable {
           commandName() + " is not available with --server; stop the server and use -d DIR");
     }
     if (server().isGiven() && FILES_ONLY.contains(commandName()) && !asksForHelp()) {
-      console.note(commandName() + " works on this machine's files; --server is ignored");
+      throw new UsageException(commandName() + " works on this machine's files; remove --server");
     }
   }
 

@@ -23,19 +23,6 @@ public record Command<H>(
     H handler,
     Rules rules) {
 
-  /// Creates an entry without [Rules].
-  public Command(
-      String name,
-      String syntax,
-      String summary,
-      int arity,
-      Set<Flag> flags,
-      Set<Category> categories,
-      Keys keys,
-      H handler) {
-    this(name, syntax, summary, arity, flags, categories, keys, handler, Rules.NONE);
-  }
-
   /// Creates an entry. Categories that follow from the flags are added, as in Redis.
   ///
   /// @param usage the name, then the arguments: `"incrby key increment"`

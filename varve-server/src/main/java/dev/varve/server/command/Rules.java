@@ -17,12 +17,7 @@ public record Rules(
     boolean whileSubscribed,
     boolean inspects,
     boolean removes) {
-  public static final Rules NONE = new Rules(0, false, false, false);
-
-  /// Creates rules without the trait `removes`.
-  public Rules(int auditedWords, boolean neverQueued, boolean whileSubscribed, boolean inspects) {
-    this(auditedWords, neverQueued, whileSubscribed, inspects, false);
-  }
+  public static final Rules NONE = new Rules(0, false, false, false, false);
 
   /// Returns these rules with an upper-case trait applied, or null if the trait names no rule.
   @Nullable Rules with(String trait) {

@@ -32,7 +32,7 @@ final class Line {
   private int position;
 
   /// As in InfluxDB, a backslash is not escaped outside a string, so no name or tag can end in one.
-  /// Earlier releases accepted two there, and a line that is valid in that way keeps its meaning.
+  /// Some clients write two there, so a line that is valid in that way is read in that way.
   static Reading parse(byte[] text, int start, int end, long unitNanos, ArrivalTimes untimed)
       throws Invalid {
     for (int i = start + 2; i < end && text[i] != '"'; i++) {

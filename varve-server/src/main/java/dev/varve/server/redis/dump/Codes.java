@@ -42,7 +42,8 @@ final class Codes {
   static final int DATABASE = 0xfe;
   static final int END = 0xff;
 
-  /// The oldest format versions that have a feature. Stating them lets older servers read the data.
+  /// The oldest format versions that have a feature. Stating them lets older Redis servers read the
+  /// data.
   static final int BASIC_VERSION = 8;
 
   static final int LIBRARY_VERSION = 10;

@@ -236,10 +236,6 @@ final class MultiExec {
     return watches.size();
   }
 
-  int watchedKeys() {
-    return watchers.keys().size();
-  }
-
   void changed(int database, byte[] key) {
     if (!watches.isEmpty()) {
       invalidated.addAll(watchers.sessionsOf(new DatabaseKey(database, key)));
