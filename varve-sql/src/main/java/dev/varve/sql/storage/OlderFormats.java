@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlType;
 import java.util.function.IntSupplier;
 import java.util.function.LongFunction;
@@ -20,4 +21,13 @@ public interface OlderFormats {
 
   /// Converts the header of a segment that has another format, or throws if that is unknown.
   byte[] segment(byte[] header);
+
+  /// Converts a synced table's record of lost rows, which has version 1.
+  byte[] syncLosses(byte[] record);
+
+  /// Converts the record of a synced name, which has version 1.
+  byte[] syncName(byte[] record);
+
+  /// Converts the record of version 1 that lists the columns with which a table has been sent.
+  byte[] syncSelection(byte[] record, Table table);
 }

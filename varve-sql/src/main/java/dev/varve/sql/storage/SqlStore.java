@@ -56,7 +56,7 @@ public final class SqlStore {
   public final ExportedSnapshots exportedSnapshots = new ExportedSnapshots();
   public final Storage storage;
   public final Tuning tuning;
-  final OlderFormats older;
+  public final OlderFormats older;
   volatile Supplier<Routines> routines =
       () -> {
         throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "routines cannot run here");

@@ -4,6 +4,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
+import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.CatalogRecords;
@@ -133,5 +134,20 @@ public final class Upgrade implements OlderFormats {
   @Override
   public byte[] segment(byte[] header) {
     return FirstSegmentFormat.convert(header);
+  }
+
+  @Override
+  public byte[] syncLosses(byte[] record) {
+    return SyncRecords.losses(record);
+  }
+
+  @Override
+  public byte[] syncName(byte[] record) {
+    return SyncRecords.name(record);
+  }
+
+  @Override
+  public byte[] syncSelection(byte[] record, Table table) {
+    return SyncRecords.selection(record, table);
   }
 }

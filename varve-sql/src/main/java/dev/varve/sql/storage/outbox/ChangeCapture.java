@@ -216,7 +216,7 @@ final class ChangeCapture implements RowWatcher {
       }
     }
     Node node = lock(synced.key(SyncedTable.LOSSES), WriteSet.WRITE);
-    Losses losses = Losses.decode(latest(node)).evicted(place.time());
+    Losses losses = Losses.decode(latest(node), synced.older).evicted(place.time());
     if ((lost || offered || current.isInFlight(place)) && isSelected(context, old)) {
       losses =
           new Losses(

@@ -247,7 +247,7 @@ public final class Outbox implements AutoCloseable {
           0,
           context -> {
             OutboxState state = committedState();
-            Losses losses = Losses.decode(synced.read(SyncedTable.LOSSES));
+            Losses losses = Losses.decode(synced.read(SyncedTable.LOSSES), synced.older);
             Map<ByteBuffer, byte[]> sent = delivered ? synced.offered : Map.of();
             long pending =
                 OutboxRead.pending(context, synced, table(context.schema()), state, sent);
@@ -281,7 +281,9 @@ public final class Outbox implements AutoCloseable {
     Table table = table(context.schema());
     byte[] stored = synced.read(context, SyncedTable.SELECTION);
     OutboxSelection old =
-        stored == null || state.stream == 0 ? null : OutboxSelection.decode(stored);
+        stored == null || state.stream == 0
+            ? null
+            : OutboxSelection.decode(stored, table, synced.older);
     if (old != null && old.isOutdated(filter, table)) {
       resend(context, state);
     }
@@ -336,7 +338,7 @@ public final class Outbox implements AutoCloseable {
   /// any before this outbox was opened.
   public long takeLosses() {
     long before = lossesTaken;
-    lossesTaken = Losses.decode(synced.read(SyncedTable.LOSSES)).lost();
+    lossesTaken = Losses.decode(synced.read(SyncedTable.LOSSES), synced.older).lost();
     return lossesTaken - before;
   }
 
@@ -401,7 +403,7 @@ public final class Outbox implements AutoCloseable {
   /// Ends the flight of a batch.
   private void settle(StatementContext context, OutboxState state, boolean arrived) {
     if (state.token != 0) {
-      Losses losses = Losses.decode(synced.read(context, SyncedTable.LOSSES));
+      Losses losses = Losses.decode(synced.read(context, SyncedTable.LOSSES), synced.older);
       if (losses.doubtful() > 0) {
         long lost = losses.lost() + (arrived ? 0 : losses.doubtful());
         synced.write(
@@ -519,7 +521,7 @@ public final class Outbox implements AutoCloseable {
       if (!read.deletions.isEmpty()) {
         deletions.add(read.deletions, state.batches + 1);
       }
-      long lost = Losses.decode(synced.read(context, SyncedTable.LOSSES)).lost();
+      long lost = Losses.decode(synced.read(context, SyncedTable.LOSSES), synced.older).lost();
       state.lostInFlight = lost - state.lostReported;
       if (!read.changes.isEmpty() || state.lostInFlight > 0) {
         state.token = ThreadLocalRandom.current().nextLong() | 1;

@@ -57,7 +57,7 @@ public final class OutboxRows {
     try (SqlTransaction transaction = begin()) {
       long oldest = transaction.run(0, context -> oldest(context, table(context)));
       byte[] losses = synced.read(SyncedTable.LOSSES);
-      return new Extent(oldest, OutboxState.Losses.decode(losses).evictedThrough());
+      return new Extent(oldest, OutboxState.Losses.decode(losses, synced.older).evictedThrough());
     }
   }
 

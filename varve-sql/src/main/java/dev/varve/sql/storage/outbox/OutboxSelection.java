@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.storage.OlderFormats;
 import dev.varve.sql.storage.row.Records;
 import dev.varve.sql.type.EnumType;
 import dev.varve.sql.type.RowType;
@@ -20,19 +21,16 @@ import org.jspecify.annotations.Nullable;
 /// The filter and the columns with which the rows of an [Outbox] have been sent.
 ///
 /// @param slots the table's slot count
-record OutboxSelection(String filter, int slots, List<Sent> columns) {
+public record OutboxSelection(String filter, int slots, List<Sent> columns) {
   private static final byte VERSION = 2;
 
-  /// The slot of a column in a record of version 1, which has only names.
-  private static final int UNKNOWN = -1;
-
   /// The slot of a name that no column has now. The base still has values under it.
-  private static final int GONE = -2;
+  public static final int GONE = -2;
 
   /// A column, with its [#spellings].
-  record Sent(String name, int slot, Set<String> spellings) {}
+  public record Sent(String name, int slot, Set<String> spellings) {}
 
-  static OutboxSelection of(String filter, Table table, @Nullable OutboxSelection previous) {
+  public static OutboxSelection of(String filter, Table table, @Nullable OutboxSelection previous) {
     List<Sent> columns = new ArrayList<>();
     table.columns().forEach(c -> columns.add(new Sent(c.name(), c.slot(), spellings(c))));
     if (previous != null) {
@@ -74,8 +72,7 @@ record OutboxSelection(String filter, int slots, List<Sent> columns) {
     if (!filter.equals(newFilter)) {
       return true;
     }
-    List<Column> old = table.columns().stream().filter(column -> column.slot() < slots).toList();
-    return table.columns().stream().anyMatch(column -> isOutdated(column, old));
+    return table.columns().stream().anyMatch(this::isOutdated);
   }
 
   /// Returns whether the key of a row that was sent may have another text now.
@@ -90,24 +87,18 @@ record OutboxSelection(String filter, int slots, List<Sent> columns) {
     return false;
   }
 
-  private boolean isOutdated(Column column, List<Column> old) {
+  private boolean isOutdated(Column column) {
     Sent sent =
         columns.stream().filter(each -> each.name.equals(column.name())).findAny().orElse(null);
     if (column.slot() >= slots) {
       return sent != null || column.missing() != null || column.isVirtual();
-    }
-    if (sent != null && sent.slot == UNKNOWN) {
-      // Positions identify the columns only if none was dropped.
-      return old.size() != columns.size()
-          || old.indexOf(column) != columns.indexOf(sent)
-          || !spellings(column).isEmpty();
     }
     return sent == null
         || sent.slot != column.slot()
         || !spellings(column).containsAll(sent.spellings);
   }
 
-  byte[] encode() {
+  public byte[] encode() {
     List<String> parts = new ArrayList<>(List.of(filter));
     for (Sent column : columns) {
       parts.addAll(List.of(column.name, "" + column.slot, "" + column.spellings.size()));
@@ -117,15 +108,16 @@ record OutboxSelection(String filter, int slots, List<Sent> columns) {
     return ByteBuffer.allocate(5 + text.length).put(VERSION).putInt(slots).put(text).array();
   }
 
-  static OutboxSelection decode(byte[] stored) {
-    ByteBuffer in = Records.open(stored, VERSION);
+  static OutboxSelection decode(byte[] stored, Table table, OlderFormats older) {
+    ByteBuffer in =
+        Records.open(stored[0] == 1 ? older.syncSelection(stored, table) : stored, VERSION);
     int slots = in.getInt();
     List<String> parts = Arrays.asList(UTF_8.decode(in).toString().split("\0", -1));
     List<Sent> columns = new ArrayList<>();
     for (int i = 1; i < parts.size(); ) {
       String name = parts.get(i++);
-      int slot = stored[0] == 1 ? UNKNOWN : Integer.parseInt(parts.get(i++));
-      int count = stored[0] == 1 ? 0 : Integer.parseInt(parts.get(i++));
+      int slot = Integer.parseInt(parts.get(i++));
+      int count = Integer.parseInt(parts.get(i++));
       columns.add(new Sent(name, slot, Set.copyOf(parts.subList(i, i + count))));
       i += count;
     }

@@ -1,5 +1,6 @@
 package dev.varve.sql.storage.outbox;
 
+import dev.varve.sql.storage.OlderFormats;
 import dev.varve.sql.storage.row.Records;
 import dev.varve.sql.storage.row.SeriesKey;
 import java.nio.ByteBuffer;
@@ -52,8 +53,7 @@ final class OutboxState {
   /// The rest of the key from which an ordinary table's rows have yet to be marked, or null.
   byte @Nullable [] copyFrom;
 
-  /// Checks that a record's version byte is from 1 to `version`, and returns the rest. Arranges
-  /// that all rows are sent again.
+  /// Arranges that all rows are sent again.
   void resend(boolean series, long rows) {
     if (series) {
       spans.removeIf(Span::again);
@@ -157,12 +157,12 @@ final class OutboxState {
       return out.putLong(evictedThrough).array();
     }
 
-    static Losses decode(byte @Nullable [] stored) {
+    static Losses decode(byte @Nullable [] stored, OlderFormats older) {
       if (stored == null) {
         return new Losses(0, 0, Long.MIN_VALUE);
       }
-      ByteBuffer in = Records.open(stored, VERSION);
-      return new Losses(in.getLong(), in.getLong(), stored[0] == 1 ? Long.MIN_VALUE : in.getLong());
+      ByteBuffer in = Records.open(stored[0] == 1 ? older.syncLosses(stored) : stored, VERSION);
+      return new Losses(in.getLong(), in.getLong(), in.getLong());
     }
   }
 

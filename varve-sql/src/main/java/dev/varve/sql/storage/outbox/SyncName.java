@@ -48,7 +48,7 @@ record SyncName(
     SqlStore store = context.transaction().store();
     SpaceState catalog = store.catalog();
     byte[] key = key(context.schema().schemaName(table), table);
-    SyncName old = decode(catalog.read(key));
+    SyncName old = decode(store, catalog.read(key));
     boolean same = old != null && old.table == table.id();
     if (old != null && same && !old.left && !respelled && !old.isLateCopy(store)) {
       return old.generation;
@@ -77,7 +77,7 @@ record SyncName(
 
   /// Returns whether a table has become a copy of its predecessor since it has claimed the name.
   static boolean isOutdated(SqlStore store, String schema, Table table) {
-    SyncName name = decode(store.catalog().read(key(schema, table)));
+    SyncName name = decode(store, store.catalog().read(key(schema, table)));
     return name != null && name.table == table.id() && name.isLateCopy(store);
   }
 
@@ -126,7 +126,7 @@ record SyncName(
     Table table = (Table) entry.definition();
     SpaceState catalog = store.catalog();
     SyncedTable synced = requireNonNull(SyncedTable.find(store, table.id()));
-    long evicted = Losses.decode(synced.read(SyncedTable.LOSSES)).evictedThrough();
+    long evicted = Losses.decode(synced.read(SyncedTable.LOSSES), synced.older).evictedThrough();
     byte[] key = key(store.schema().schemaName(table), table);
     if (catalog.read(key) == null) {
       SyncName first = new SyncName(table.id(), SyncGeneration.FIRST, true, 0, 0, evicted);
@@ -134,7 +134,7 @@ record SyncName(
     }
     try (Entries names = catalog.committed(KeyRange.prefix(new byte[] {PREFIX}))) {
       while (names.next()) {
-        SyncName old = requireNonNull(decode(names.value().toArray()));
+        SyncName old = requireNonNull(decode(store, names.value().toArray()));
         if (old.table == table.id()) {
           SyncName left =
               new SyncName(
@@ -156,17 +156,15 @@ record SyncName(
         .array();
   }
 
-  private static @Nullable SyncName decode(byte @Nullable [] stored) {
+  private static @Nullable SyncName decode(SqlStore store, byte @Nullable [] stored) {
     if (stored == null) {
       return null;
     }
-    ByteBuffer in = Records.open(stored, VERSION);
+    ByteBuffer in = Records.open(stored[0] == 1 ? store.older.syncName(stored) : stored, VERSION);
     int table = in.getInt();
     SyncGeneration generation = new SyncGeneration(in.getLong(), in.get() != 0, in.getLong());
     boolean left = in.getInt() != 0;
     long evicted = in.getLong();
-    return stored[0] == 1
-        ? new SyncName(table, generation, left, 0, 0, evicted)
-        : new SyncName(table, generation, left, in.getInt(), in.getLong(), evicted);
+    return new SyncName(table, generation, left, in.getInt(), in.getLong(), evicted);
   }
 }

@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.storage.OlderFormats;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.StagedCommit;
@@ -91,6 +92,7 @@ public final class SyncedTable {
   /// ended before `nanos`. The rows since the last horizon have times in `times`.
   record Horizon(long id, Times times, long nanos) {}
 
+  final OlderFormats older;
   final SpaceState space;
   final RowIdentity identity;
 
@@ -127,6 +129,7 @@ public final class SyncedTable {
   private byte @Nullable [] sweepFrom;
 
   private SyncedTable(SqlStore store, Table table) {
+    older = store.older;
     space = store.open(space(table.id()));
     prefix = Keys.start(space.space).toByteArray();
     identity = RowIdentity.of(table);

@@ -56,7 +56,8 @@ final class UnsentRows implements Backlog {
       if (!filterKnown) {
         filterKnown = true;
         byte[] stored = synced.read(SyncedTable.SELECTION);
-        String sql = stored == null ? "" : OutboxSelection.decode(stored).filter();
+        String sql =
+            stored == null ? "" : OutboxSelection.decode(stored, table, synced.older).filter();
         filter = OutboxRead.compile(context, table, sql);
       }
       if (filter == null) {
