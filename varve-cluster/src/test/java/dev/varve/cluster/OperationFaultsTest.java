@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.Address;
 import dev.varve.cluster.net.ClusterKey;
+import dev.varve.cluster.net.Identity;
 import dev.varve.cluster.storage.Disk;
 import dev.varve.cluster.storage.RaftStore;
 import dev.varve.cluster.storage.ShardStore;
@@ -266,7 +267,7 @@ final class OperationFaultsTest {
   }
 
   @Test
-  void a_cluster_of_version_1_gets_one_id_once_every_node_supports_it() {
+  void a_cluster_without_an_id_gets_one_that_absent_members_learn_later() {
     try (TestCluster cluster = new TestCluster(root)) {
       NodeFile settings = Nodes.create(cluster.path(0), null, false);
       NodeFile absent = Nodes.create(cluster.path(1), cluster.path(0), true);
@@ -275,14 +276,15 @@ final class OperationFaultsTest {
       assertEquals("OK", cluster.call(0, "SET k v"));
       cluster.add(2, false);
       awaitView(cluster, 0, each -> each.role().equals("follower") && each.isOnline());
-      assertEquals(new LayoutStatus.Identity("", 1), cluster.node(0).layout().cluster());
-      assertNull(cluster.directory(2).clusterId());
+      Nodes.await(() -> "the leader has no id", () -> cluster.directory(0).clusterId() != null);
+      assertNull(cluster.directory(1).clusterId());
 
       cluster.start(1);
       Nodes.await(
           () -> "a node has no id",
           () -> IntStream.range(0, 3).allMatch(n -> cluster.directory(n).clusterId() != null));
-      var expected = new LayoutStatus.Identity("" + cluster.directory(0).clusterId(), 2);
+      var expected =
+          new LayoutStatus.Identity("" + cluster.directory(0).clusterId(), Identity.PROTOCOL);
       for (int node : List.of(1, 2)) {
         assertEquals(cluster.directory(0).clusterId(), cluster.directory(node).clusterId());
       }

@@ -56,14 +56,12 @@ final class ShippedNodeTest {
     String first =
         run(
             List.of(matches(unit, "ExecStart=\\S+ (.*)").getFirst().split(" ", -1)).stream()
-                .map(
-                    word ->
-                        word.replace(
-                            "${PEERS}", matches(unit, "(?m)^Environment=PEERS=(.*)").getFirst()))
-                .map(
-                    word ->
-                        word.replace("%d", root.toString())
-                            .replace("/var/lib/varve-cluster/data", data))
+                .map(word ->
+                    word.replace(
+                        "${PEERS}", matches(unit, "(?m)^Environment=PEERS=(.*)").getFirst()))
+                .map(word ->
+                    word.replace("%d", root.toString())
+                        .replace("/var/lib/varve-cluster/data", data))
                 .toList(),
             probes);
     String second =
@@ -76,7 +74,7 @@ final class ShippedNodeTest {
                 .toList(),
             probes);
     assertTrue(second.contains(" localhost:"), second);
-    String ids = "(cluster \\S+, version 4, key \\w{8})";
+    String ids = "(cluster \\S+, version 5, key \\w{8})";
     assertEquals(matches(first, ids).getFirst(), matches(second, ids).getFirst());
   }
 

@@ -274,6 +274,12 @@ public record CatalogRecords(Keyspace keyspace) {
 
   /// Writes a catalog's changes. The first ones also store the entries of a new database.
   void putChanges(WriteBatch batch, Catalog after, List<Catalog.Change> changes, int lastId) {
+    if (readFormat() != FORMAT) {
+      throw new SqlException(
+              SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE,
+              "the schema cannot change, because the disk was too full to upgrade it")
+          .withHint("Free disk space, and open the store again.");
+    }
     if (keyspace.contains(HEADER)) {
       changes.forEach(change -> put(batch, change.id(), change.after()));
       putHeader(batch, lastId);

@@ -2,6 +2,7 @@ package dev.varve.sql.upgrade;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.DiskFullException;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
@@ -63,7 +64,14 @@ final class CatalogUpgrade {
       }
     }
     records.putAll(batch, catalog, lastId.get());
-    storage.commit(batch, true).join();
+    try {
+      storage.commit(batch, true).join();
+    } catch (DiskFullException e) {
+      // The tables must open, so that rows can be deleted.
+      Upgrade.log(
+          System.Logger.Level.WARNING,
+          "The schema cannot change until a later opening has upgraded it: " + e.getMessage());
+    }
   }
 
   /// Returns a catalog of any format in today's form.
