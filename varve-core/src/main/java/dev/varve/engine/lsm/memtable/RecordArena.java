@@ -154,14 +154,22 @@ final class RecordArena {
     Bytes.putInt(array, at + DEPTH, depth + 1);
   }
 
-  /** Reads a length at the low end, and the offset behind it at the high end. */
+  /// Returns a length in the low half, and the offset after it in the high half. It checks nothing,
+  /// because [Varints#read] would make a lookup 8 % slower.
   private static long lengthAndEnd(byte[] array, int offset) {
     int first = array[offset];
     if (first >= 0) {
       return (long) (offset + 1) << 32 | first;
     }
-    long length = Varints.read(array, offset, array.length);
-    return (long) (offset + Varints.size(length)) << 32 | length;
+    int at = offset + 1;
+    int length = first & 0x7F;
+    for (int shift = 7; ; shift += 7) {
+      int b = array[at++];
+      length |= (b & 0x7F) << shift;
+      if (b >= 0) {
+        return (long) at << 32 | length;
+      }
+    }
   }
 
   private int allocate(int bytes) {
