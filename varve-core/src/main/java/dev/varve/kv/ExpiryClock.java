@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class ExpiryClock {
-  private static final byte VERSION = 2;
+  private static final byte VERSION = 3;
   private static final long HOUR = TimeUnit.HOURS.toMillis(1);
   private static final long DAY = TimeUnit.DAYS.toMillis(1);
 
@@ -34,7 +34,12 @@ public final class ExpiryClock {
   /// @param remaining how much time must pass until the hold ends
   public record Hold(long after, long through, long remaining) {}
 
-  private final List<Hold> holds = new ArrayList<>();
+  /// A [Hold] and what is known about its start.
+  ///
+  /// @param exact whether the jump happened while the process ran, so that its size is known
+  private record Entry(long after, long through, long remaining, boolean exact) {}
+
+  private final List<Entry> holds = new ArrayList<>();
   private long lifetime;
   private long seen;
   private long saved = UNKNOWN;
@@ -52,14 +57,15 @@ public final class ExpiryClock {
     }
     // Version 1 has the same start, so its jump is found again.
     boolean first = stored.length == 17 && stored[0] == 1;
-    if (!first && (stored.length % 24 != 9 || stored[0] != VERSION)) {
+    boolean second = stored.length % 24 == 9 && stored[0] == 2;
+    if (!first && !second && (stored.length % 25 != 9 || stored[0] != VERSION)) {
       throw new UsageException("an expiry clock has an unknown format; it may need a newer Varve");
     }
     ByteBuffer in = ByteBuffer.wrap(stored, 1, stored.length - 1);
     seen = in.getLong();
     saved = seen;
     while (!first && in.hasRemaining()) {
-      holds.add(new Hold(in.getLong(), in.getLong(), in.getLong()));
+      holds.add(new Entry(in.getLong(), in.getLong(), in.getLong(), !second && in.get() == 1));
     }
   }
 
@@ -73,52 +79,61 @@ public final class ExpiryClock {
     boolean running = monotonic != UNKNOWN;
     long step = now - seen;
     long elapsed = running ? Math.max(0, millis - monotonic) : Math.clamp(step, 0, tolerance());
-    holds.replaceAll(
-        hold -> new Hold(hold.after + elapsed, hold.through, hold.remaining - elapsed));
+    holds.replaceAll(hold ->
+        new Entry(hold.after + elapsed, hold.through, hold.remaining - elapsed, hold.exact));
     if (holds.removeIf(hold -> hold.remaining <= 0 || hold.after >= hold.through)) {
       saved = UNKNOWN;
     }
     if (Math.abs(step - elapsed) > (running ? DRIFT : 0)) {
-      jump(running ? seen + elapsed : seen, now);
+      jump(running ? seen + elapsed : seen, now, running);
       saved = UNKNOWN;
     }
     seen = now;
     monotonic = millis;
   }
 
-  private void jump(long from, long to) {
+  private void jump(long from, long to, boolean exact) {
     if (lifetime == 0) {
       skip(from, to);
       return;
     }
-    // A device that starts in 1970 and then learns the time has only been switched off.
-    holds.removeIf(hold -> hold.after > from && hold.after <= to && to - hold.after <= tolerance());
+    // A device that starts in 1970 and then learns the time has only been switched off. An exact
+    // hold has no such gap, so a clock that returns ahead of it is still wrong.
+    holds.removeIf(hold ->
+        hold.after > from
+            && hold.after <= to
+            && to - hold.after <= (hold.exact ? DRIFT : tolerance()));
     // The stored reading can be older than the last data.
-    add(new Hold(from, from + lifetime + tolerance() / 4, lifetime + tolerance() / 4));
+    add(new Entry(from, from + lifetime + tolerance() / 4, lifetime + tolerance() / 4, exact));
   }
 
   /// Without a lifetime, only the skipped deadlines are on hold. Further jumps do not prolong that,
   /// or a device that always starts in 1970 would never delete anything.
   private void skip(long from, long to) {
     if (to > from) {
-      Hold old = holds.isEmpty() ? new Hold(from, to, DAY) : holds.removeFirst();
-      holds.add(new Hold(Math.min(from, old.after), Math.max(to, old.through), old.remaining));
+      Entry old = holds.isEmpty() ? new Entry(from, to, DAY, false) : holds.removeFirst();
+      holds.add(
+          new Entry(Math.min(from, old.after), Math.max(to, old.through), old.remaining, false));
     }
   }
 
-  private void add(Hold hold) {
+  private void add(Entry hold) {
     holds.add(hold);
-    holds.sort(Comparator.comparingLong(Hold::after));
+    holds.sort(Comparator.comparingLong(Entry::after));
     if (holds.size() > HOLDS_MAX) {
       int closest = 0;
       for (int i = 1; i + 1 < holds.size(); i++) {
         closest = distanceToNext(i) < distanceToNext(closest) ? i : closest;
       }
-      Hold a = holds.get(closest);
-      Hold b = holds.remove(closest + 1);
+      Entry a = holds.get(closest);
+      Entry b = holds.remove(closest + 1);
       holds.set(
           closest,
-          new Hold(a.after, Math.max(a.through, b.through), Math.max(a.remaining, b.remaining)));
+          new Entry(
+              a.after,
+              Math.max(a.through, b.through),
+              Math.max(a.remaining, b.remaining),
+              a.exact || b.exact));
     }
     saved = UNKNOWN;
   }
@@ -130,7 +145,7 @@ public final class ExpiryClock {
   /// Keeps the data from a deadline on that has expired by now, for one lifetime up to a day.
   public synchronized void reprieve(long deadline) {
     long grace = lifetime == 0 ? DAY : Math.min(lifetime, DAY);
-    add(new Hold(deadline - 1 - grace, seen, grace));
+    add(new Entry(deadline - 1 - grace, seen, grace, false));
   }
 
   /// Changes the lifetime. A longer one keeps the holds, and any other accepts the wall clock.
@@ -139,8 +154,8 @@ public final class ExpiryClock {
     if (added <= 0) {
       holds.clear();
     }
-    holds.replaceAll(
-        hold -> new Hold(hold.after + added, hold.through + added, hold.remaining + added));
+    holds.replaceAll(hold ->
+        new Entry(hold.after + added, hold.through + added, hold.remaining + added, hold.exact));
     lifetime = value;
     saved = UNKNOWN;
   }
@@ -152,7 +167,7 @@ public final class ExpiryClock {
 
   /// Returns the holds in order of their starts. They may overlap.
   public synchronized List<Hold> holds() {
-    return List.copyOf(holds);
+    return holds.stream().map(hold -> new Hold(hold.after, hold.through, hold.remaining)).toList();
   }
 
   /// Returns whether the state has changed enough since [#markStored] to be stored again.
@@ -167,8 +182,11 @@ public final class ExpiryClock {
 
   /// Returns the state in its stored form.
   public synchronized byte[] encode() {
-    ByteBuffer out = ByteBuffer.allocate(9 + 24 * holds.size()).put(VERSION).putLong(seen);
-    holds.forEach(hold -> out.putLong(hold.after).putLong(hold.through).putLong(hold.remaining));
+    ByteBuffer out = ByteBuffer.allocate(9 + 25 * holds.size()).put(VERSION).putLong(seen);
+    for (Entry hold : holds) {
+      out.putLong(hold.after).putLong(hold.through).putLong(hold.remaining);
+      out.put((byte) (hold.exact ? 1 : 0));
+    }
     return out.array();
   }
 }

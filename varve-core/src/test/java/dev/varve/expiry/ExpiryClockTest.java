@@ -66,6 +66,23 @@ class ExpiryClockTest {
   }
 
   @Test
+  void running_clock_that_returns_a_little_ahead_shortens_no_lifetime() {
+    for (long ahead : List.of(60_000L, HOUR, DAY)) {
+      clock = new ExpiryClock(lifetime, null, START);
+      restart(START);
+      read(0, HOUR);
+      if (ahead != HOUR) {
+        restart(0);
+      }
+      read(START + 2 * HOUR + ahead, HOUR);
+      read(START + lifetime - 1 + ahead, lifetime - 1 - 2 * HOUR);
+      assertFalse(isDue(START + lifetime), ahead + " ms ahead");
+      read(START + lifetime + ahead, 1);
+      assertTrue(isDue(START + lifetime), ahead + " ms ahead");
+    }
+  }
+
+  @Test
   void device_that_runs_briefly_each_month_deletes_within_five_runs() {
     for (int run = 1; run <= 5; run++) {
       restart(START + 30 * DAY * run);
@@ -96,13 +113,15 @@ class ExpiryClockTest {
   }
 
   @Test
-  void both_formats_are_read_and_others_rejected() throws IOException {
+  void all_formats_are_read_and_others_rejected() throws IOException {
     String page = Files.readString(Path.of("../docs/format/expiry.md")).replace(" ", "");
     String first = "0100000000000003e88000000000000000";
     clock = new ExpiryClock(0, HexFormat.of().parseHex(first), 0);
     read(DAY, 0);
     assertEquals(List.of(new ExpiryClock.Hold(1000, DAY, DAY)), clock.holds());
     assertTrue(page.contains(HexFormat.of().formatHex(clock.encode())));
+    String second = "020000000005265c0000000000000003e80000000005265c000000000005265c00";
+    assertEquals(clock.holds(), new ExpiryClock(0, HexFormat.of().parseHex(second), 0).holds());
     assertThrows(UsageException.class, () -> new ExpiryClock(0, new byte[9], 0));
     assertThrows(UsageException.class, () -> new ExpiryClock(0, new byte[0], 0));
   }
