@@ -106,7 +106,7 @@ final class RedisRows implements Iterator<@Nullable Object[]> {
     context.chargeScratch(4 * pageBytes);
   }
 
-  /// Returns UTF-8 as it is, and other bytes in the notation of `bytea`.
+  /// Returns UTF-8 as it is, and other bytes in the hexadecimal notation of PostgreSQL.
   private String text(byte[] bytes) {
     hold(bytes.length);
     try {
