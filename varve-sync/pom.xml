@@ -101,6 +101,9 @@
             </goals>
             <configuration>
               <arguments combine.children="append">
+                <argument>--api</argument>
+                <argument>dev.varve.</argument>
+                <argument>sync</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.sync</argument>
                 <argument>dev.varve.sql,java.management,java.naming,org.postgresql.jdbc</argument>

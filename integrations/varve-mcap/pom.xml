@@ -104,6 +104,9 @@
             </goals>
             <configuration>
               <arguments combine.children="append">
+                <argument>--api</argument>
+                <argument>dev.varve.</argument>
+                <argument>mcap,mcap.file</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.mcap</argument>
                 <argument>dev.varve.sql,dev.varve.zstd,com.google.protobuf,org.apache.commons.compress,org.lz4.java,org.xerial.sqlitejdbc</argument>

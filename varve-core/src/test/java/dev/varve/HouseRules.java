@@ -32,6 +32,7 @@ final class HouseRules {
           "filter",
           "cache",
           "log",
+          "upgrade",
           "backup",
           "engine",
           "engine.memory",

@@ -296,8 +296,12 @@ public final class ArchiveWriter {
       throws IOException {
     BackupManifest archive =
         new BackupManifest(
-            BackupManifest.newEnvelope(
-                last.envelope().store(), BackupManifest.ARCHIVE, last.number(), millis, lineage),
+            Envelope.of(
+                FileKind.BACKUP,
+                last.envelope().store(),
+                BackupManifest.ARCHIVE,
+                last.number(),
+                millis),
             sequence,
             last.isArchive() ? last.historyFrom() : last.sequence(),
             segments,

@@ -3,9 +3,9 @@ package dev.varve.backup;
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
-import dev.varve.format.StoreId;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.CorruptionException;
+import dev.varve.upgrade.BackupLineages;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -39,12 +39,6 @@ record BackupManifest(
 
   BackupManifest(Envelope envelope, long sequence, long historyFrom, List<BackupFile> files) {
     this(envelope, sequence, historyFrom, files, Lineage.first(envelope.store()));
-  }
-
-  /// Returns the envelope of a new manifest, with the lowest version that can hold its lineage.
-  static Envelope newEnvelope(
-      StoreId store, long scope, long number, long millis, Lineage lineage) {
-    return new Envelope(FileKind.BACKUP, lineage.version(store), store, scope, number, millis);
   }
 
   long number() {
@@ -88,7 +82,7 @@ record BackupManifest(
   }
 
   byte[] encode() {
-    byte[] origin = envelope.version() == 1 ? new byte[0] : lineage.encode();
+    byte[] origin = lineage.encode();
     int size = Envelope.SIZE + 8 + 8 + 4 + origin.length + Sha256.BYTES;
     for (BackupFile file : files) {
       size += 4 + file.name().length() + 1 + 4 + file.parts().size() * PART_BYTES;
@@ -109,16 +103,11 @@ record BackupManifest(
     return target.put(new Sha256().of(target.array(), target.position())).array();
   }
 
-  /// Reads a manifest.
-  ///
-  /// @throws CorruptionException when it is not what was written, or would lead out of the store's
-  ///   directory or the backups'
-  /// @throws dev.varve.kv.FormatException when a newer Varve wrote it
-  static BackupManifest decode(Path path, byte[] bytes, long number) {
-    return decode(path, bytes, 0, number);
-  }
-
   /// Reads the manifest of a backup, or with the scope [#ARCHIVE] that of an archive.
+  ///
+  /// @throws CorruptionException if it is corrupt, or names a file outside the store's directory or
+  ///   the backups'
+  /// @throws dev.varve.kv.FormatException if a newer Varve wrote it
   static BackupManifest decode(Path path, byte[] bytes, long scope, long number) {
     Envelope envelope = envelope(path, bytes, FileKind.BACKUP, scope, number);
     int end = bytes.length - Sha256.BYTES;
@@ -177,10 +166,8 @@ record BackupManifest(
     if (envelope.scope() != ARCHIVE && !names.contains(StoreFileName.CATALOG)) {
       throw new IllegalArgumentException("no catalog");
     }
-    return envelope.version() == 1
-        ? new BackupManifest(envelope, sequence, historyFrom, files)
-        : new BackupManifest(
-            envelope, sequence, historyFrom, files, Lineage.read(source, envelope.version()));
+    Lineage lineage = Lineage.read(BackupLineages.of(envelope, source));
+    return new BackupManifest(envelope, sequence, historyFrom, files, lineage);
   }
 
   /** How many there are of what takes at least so many bytes. */

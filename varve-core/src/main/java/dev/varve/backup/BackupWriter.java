@@ -164,7 +164,7 @@ public final class BackupWriter implements AutoCloseable {
   ///
   /// @param sequence the last commit in the backup
   public ArchiveWriter beginArchive(long sequence, ByteProgress own) {
-    Envelope envelope = BackupManifest.newEnvelope(store, 0, number, 0, Lineage.first(store));
+    Envelope envelope = Envelope.of(FileKind.BACKUP, store, 0, number, 0);
     ArchiveWriter begun =
         ArchiveWriter.ahead(
             directory, new BackupManifest(envelope, sequence, sequence, List.of()), own);
@@ -331,7 +331,7 @@ public final class BackupWriter implements AutoCloseable {
                 ? own.lineage()
                 : source.fork(number, place.others(), Instant.ofEpochMilli(madeMillis)))
             .withSource(now);
-    Envelope envelope = BackupManifest.newEnvelope(store, 0, number, madeMillis, lineage);
+    Envelope envelope = Envelope.of(FileKind.BACKUP, store, 0, number, madeMillis);
     BackupManifest manifest = new BackupManifest(envelope, sequence, historyFrom, files, lineage);
     if (!directory.medium().checksWrites()) {
       readBack(manifest);

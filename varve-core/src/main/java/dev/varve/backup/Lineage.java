@@ -22,11 +22,13 @@ record Lineage(
     Instant began,
     History source,
     @Nullable DirectoryPlace place) {
+  private static final DirectoryPlace UNKNOWN = new DirectoryPlace(0, 0, 0, 0);
+
   Lineage(long number, long parent, long forkedAfter, Instant began, History source) {
     this(number, parent, forkedAfter, began, source, null);
   }
 
-  /// Returns the lineage that a manifest of version 1 implies.
+  /// Returns the lineage of the first backup of a store that was never restored.
   static Lineage first(StoreId store) {
     return new Lineage(1, 0, 0, Instant.EPOCH, HistoryFile.first(store));
   }
@@ -35,43 +37,33 @@ record Lineage(
     return new Lineage(number, parent, forkedAfter, began, store.history(), store.place());
   }
 
-  /// Returns the lowest version of a manifest that can hold this.
-  int version(StoreId store) {
-    if (place != null) {
-      return 3;
-    }
-    return equals(first(store)) ? 1 : 2;
-  }
-
   byte[] encode() {
     byte[] history = HistoryFile.encode(source);
-    ByteBuffer out =
-        ByteBuffer.allocate((place == null ? 4 : 8) * Long.BYTES + history.length)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .putLong(number)
-            .putLong(parent)
-            .putLong(forkedAfter)
-            .putLong(began.toEpochMilli());
-    if (place != null) {
-      out.putLong(place.host())
-          .putLong(place.path())
-          .putLong(place.device())
-          .putLong(place.inode());
-    }
-    return out.put(history).array();
+    DirectoryPlace stored = place == null ? UNKNOWN : place;
+    return ByteBuffer.allocate(8 * Long.BYTES + history.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putLong(number)
+        .putLong(parent)
+        .putLong(forkedAfter)
+        .putLong(began.toEpochMilli())
+        .putLong(stored.host())
+        .putLong(stored.path())
+        .putLong(stored.device())
+        .putLong(stored.inode())
+        .put(history)
+        .array();
   }
 
   /// Reads the rest of a buffer.
-  static Lineage read(ByteBuffer in, int version) {
+  static Lineage read(ByteBuffer in) {
     long number = in.getLong();
     long parent = in.getLong();
     long forkedAfter = in.getLong();
     Instant began = Instant.ofEpochMilli(in.getLong());
     DirectoryPlace place =
-        version < 3
-            ? null
-            : new DirectoryPlace(in.getLong(), in.getLong(), in.getLong(), in.getLong());
-    return new Lineage(number, parent, forkedAfter, began, readSource(in), place);
+        new DirectoryPlace(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    return new Lineage(
+        number, parent, forkedAfter, began, readSource(in), place.equals(UNKNOWN) ? null : place);
   }
 
   private static History readSource(ByteBuffer in) {

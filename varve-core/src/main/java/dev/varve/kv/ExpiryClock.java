@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class ExpiryClock {
-  private static final byte VERSION = 3;
+  /// The first byte of the stored form.
+  public static final byte VERSION = 3;
+
   private static final long HOUR = TimeUnit.HOURS.toMillis(1);
   private static final long DAY = TimeUnit.DAYS.toMillis(1);
 
@@ -55,17 +57,14 @@ public final class ExpiryClock {
     if (stored == null) {
       return;
     }
-    // Version 1 has the same start, so its jump is found again.
-    boolean first = stored.length == 17 && stored[0] == 1;
-    boolean second = stored.length % 24 == 9 && stored[0] == 2;
-    if (!first && !second && (stored.length % 25 != 9 || stored[0] != VERSION)) {
+    if (stored.length % 25 != 9 || stored[0] != VERSION) {
       throw new UsageException("an expiry clock has an unknown format; it may need a newer Varve");
     }
     ByteBuffer in = ByteBuffer.wrap(stored, 1, stored.length - 1);
     seen = in.getLong();
     saved = seen;
-    while (!first && in.hasRemaining()) {
-      holds.add(new Entry(in.getLong(), in.getLong(), in.getLong(), !second && in.get() == 1));
+    while (in.hasRemaining()) {
+      holds.add(new Entry(in.getLong(), in.getLong(), in.getLong(), in.get() == 1));
     }
   }
 

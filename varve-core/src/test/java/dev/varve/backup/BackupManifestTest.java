@@ -26,7 +26,7 @@ final class BackupManifestTest {
   }
 
   private static BackupManifest of(BackupFile... files) {
-    Envelope envelope = new Envelope(FileKind.BACKUP, 2, STORE, 0, 7, 1000);
+    Envelope envelope = Envelope.of(FileKind.BACKUP, STORE, 0, 7, 1000);
     return new BackupManifest(envelope, 12, 10, List.of(files));
   }
 
@@ -37,14 +37,14 @@ final class BackupManifestTest {
   private static void requireRefused(BackupManifest manifest, String why) {
     CorruptionException refused =
         assertThrows(
-            CorruptionException.class, () -> BackupManifest.decode(PATH, manifest.encode(), 7));
+            CorruptionException.class, () -> BackupManifest.decode(PATH, manifest.encode(), 0, 7));
     assertTrue(refused.found().contains(why), refused::getMessage);
   }
 
   @Test
   void what_is_written_is_read() {
     BackupFile table = new BackupFile("ks-1-2.sst", Role.FINISHED, List.of(part(3, 1, 70, 5)));
-    BackupManifest read = BackupManifest.decode(PATH, of(catalog(), table).encode(), 7);
+    BackupManifest read = BackupManifest.decode(PATH, of(catalog(), table).encode(), 0, 7);
     assertEquals(12, read.sequence());
     assertEquals(15, read.bytes());
     assertEquals(10, read.addedBytes());

@@ -113,15 +113,13 @@ class ExpiryClockTest {
   }
 
   @Test
-  void all_formats_are_read_and_others_rejected() throws IOException {
+  void the_format_is_that_of_its_page_and_others_are_rejected() throws IOException {
     String page = Files.readString(Path.of("../docs/format/expiry.md")).replace(" ", "");
-    String first = "0100000000000003e88000000000000000";
-    clock = new ExpiryClock(0, HexFormat.of().parseHex(first), 0);
+    clock = new ExpiryClock(0, HexFormat.of().parseHex("0300000000000003e8"), 0);
     read(DAY, 0);
     assertEquals(List.of(new ExpiryClock.Hold(1000, DAY, DAY)), clock.holds());
     assertTrue(page.contains(HexFormat.of().formatHex(clock.encode())));
-    String second = "020000000005265c0000000000000003e80000000005265c000000000005265c00";
-    assertEquals(clock.holds(), new ExpiryClock(0, HexFormat.of().parseHex(second), 0).holds());
+    assertEquals(clock.holds(), new ExpiryClock(0, clock.encode(), 0).holds());
     assertThrows(UsageException.class, () -> new ExpiryClock(0, new byte[9], 0));
     assertThrows(UsageException.class, () -> new ExpiryClock(0, new byte[0], 0));
   }

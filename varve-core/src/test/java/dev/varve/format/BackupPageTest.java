@@ -21,6 +21,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,19 @@ final class BackupPageTest {
   private static final Path BACKUPS = Path.of("/memory/backups");
   private static final Path MANIFEST = BACKUPS.resolve("backup-0000000002.manifest");
   private static final String SSTABLE = "ks-1-7.sst";
+  private static final byte[] HISTORY =
+      HistoryFile.encode(HistoryFile.first(FormatPagesTest.STORE));
+
+  /// The page's example as release 0.3.0 wrote it.
+  private static final String VERSION_1 =
+      """
+      56415256450d0a1a0a000100000000000102030405060708090a0b0c0d0e0f1000000000000000000200000000
+      00000000a8da769b01000000000000c663364209000000000000000800000000000000020000000a0000006b73
+      2d312d372e7373740101000000010000000000000000000000400000000000000003000000ba7816bf8f01cfea
+      414140de5dae2223b00361a396177a9cb410ff61f20015ad07000000434154414c4f4700010000000200000000
+      00000001000000400000000000000005000000b4c9e14061c2fd453b36700e3b0da008db2189c711ac629f0f58
+      3089164e267d9834a18ec369a203deb89c3cd88b6d6bf0567840fe615d7f8a77ab6e83e585d9
+      """;
 
   private static byte[] b(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
@@ -84,7 +98,26 @@ final class BackupPageTest {
     assertEquals(1, file(example, "CATALOG", 0));
     part(example, 2, 1, b("again"));
     example.section("backup");
+    assertEquals(1, example.number("history", 8));
+    assertEquals(0, example.number("parent", 8));
+    assertEquals(0, example.number("last shared commit", 8));
+    assertEquals(0, example.number("differs since", 8));
+    example.raw("no hashes", 32);
+    example.raw("the store's history", HISTORY.length);
     example.raw("SHA-256", 32);
+  }
+
+  @Test
+  void a_manifest_of_version_1_is_read_and_continued() throws IOException {
+    MemoryFileSystem fs = new MemoryFileSystem();
+    fs.replaceBytes(STORE.resolve(SSTABLE), b("abc"));
+    backUp(fs, "first", 8);
+    backUp(fs, "again", 9);
+    List<BackupInfo> before = Varve.backups(fs, BACKUPS).list();
+    fs.replaceBytes(MANIFEST, HexFormat.of().parseHex(VERSION_1.replace("\n", "")));
+    assertEquals(before, Varve.backups(fs, BACKUPS).list());
+    backUp(fs, "third", 10);
+    assertEquals(1, Varve.backups(fs, BACKUPS).histories().size());
   }
 
   @Test
@@ -100,8 +133,9 @@ final class BackupPageTest {
         sha256(Arrays.copyOf(manifest, end)), Arrays.copyOfRange(manifest, end, manifest.length));
     byte[] data = fs.bytes(BACKUPS.resolve("backup-0000000002-000001.data"));
     assertArrayEquals(b("again"), Arrays.copyOfRange(data, 64, data.length));
+    int files = end - HISTORY.length - 64;
     assertArrayEquals(
-        sha256(b("again")), Arrays.copyOfRange(manifest, end - 32, end), "the last part's");
+        sha256(b("again")), Arrays.copyOfRange(manifest, files - 32, files), "the last part's");
   }
 
   @Test

@@ -108,7 +108,7 @@ final class FormatPagesTest {
     List<Integer> sizes = FormatPage.read("envelope").sizes(0);
     example.table(sizes.subList(0, sizes.size() - 1), Arrays.copyOf(ENVELOPE, ENVELOPE.length - 1));
     assertEquals(kind, example.value("envelope: kind"));
-    assertEquals(1, example.value("envelope: format version"));
+    assertEquals(kind == 10 ? 3 : 1, example.value("envelope: format version"));
     assertEquals(0, example.value("envelope: features"));
     assertEquals(scope, example.value("envelope: scope"));
     assertEquals(number, example.value("envelope: number"));
@@ -426,9 +426,8 @@ final class FormatPagesTest {
   private static MemoryFileSystem storeOfThePages() {
     MemoryFileSystem fs = new MemoryFileSystem();
     Map.of("catalog", StoreFileName.CATALOG, "log", SEGMENT, "snapshot", SNAPSHOT)
-        .forEach(
-            (page, name) ->
-                fs.replaceBytes(DIRECTORY.resolve(name), FormatPage.read(page).bytes(page)));
+        .forEach((page, name) ->
+            fs.replaceBytes(DIRECTORY.resolve(name), FormatPage.read(page).bytes(page)));
     return fs;
   }
 

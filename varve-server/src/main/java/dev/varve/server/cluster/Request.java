@@ -54,7 +54,7 @@ public enum Request {
   /// is the slot at which to continue.
   PURGE,
 
-  /// A message about distributed tables. Needs cluster version 2.
+  /// A message about distributed tables.
   SQL;
 
   public static final int BYTES_MAX = 64 << 20;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// columns that it had, under the names that they had. `*`, `NATURAL` and unqualified columns
 /// therefore keep their meaning through later DDL and under any `search_path`.
 ///
-/// @param exact false if the columns in use were estimated from the text, for a released view
+/// @param exact false if the text has not been bound yet, so that all columns count as used
 public record StoredQuery(String sql, List<Binding> bindings, boolean exact) {
   /// The entry that a name stood for.
   ///

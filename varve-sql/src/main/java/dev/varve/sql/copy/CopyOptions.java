@@ -149,7 +149,7 @@ public record CopyOptions(
     Charset encoding =
         options.containsKey("encoding") ? encoding(options.get("encoding")) : ofClient;
     if (format == Format.BINARY) {
-      // PostgreSQL ignores the option here, and released programs may name UTF8.
+      // PostgreSQL ignores the option here, so only a conflicting one is rejected.
       require(
           encoding.equals(ofClient) || encoding.equals(UTF_8),
           "the format binary uses the client's encoding");

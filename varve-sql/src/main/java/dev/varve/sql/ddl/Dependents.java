@@ -108,17 +108,15 @@ record Dependents(DdlContext ddl) {
     ddl.schema()
         .catalog()
         .dependents(owner.id())
-        .forEach(
-            (id, dependencies) -> {
-              if (dependencies.stream()
-                  .anyMatch(d -> d.slot() == column.slot() && wanted.test(d))) {
-                users.add(ddl.schema().entry(id));
-              }
-            });
+        .forEach((id, dependencies) -> {
+          if (dependencies.stream().anyMatch(d -> d.slot() == column.slot() && wanted.test(d))) {
+            users.add(ddl.schema().entry(id));
+          }
+        });
     return users;
   }
 
-  /// Finds out where the released views on a relation name it, and which of its columns they use.
+  /// Finds out where the inexact views on a relation name it, and which of its columns they use.
   void refine(int id) {
     for (int dependent : ddl.schema().catalog().dependents(id).keySet()) {
       new Views(ddl).makeExact(ddl.schema().entry(dependent));

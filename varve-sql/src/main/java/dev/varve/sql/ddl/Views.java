@@ -128,7 +128,7 @@ record Views(DdlContext ddl) {
             .resolve(neutral);
   }
 
-  /// Finds out which columns a released view uses. If it calls a function that is not registered
+  /// Finds out which columns an inexact view uses. If it calls a function that is not registered
   /// now, all columns keep counting as used.
   void makeExact(Entry entry) {
     if (entry.definition() instanceof View view && !view.query().exact()) {

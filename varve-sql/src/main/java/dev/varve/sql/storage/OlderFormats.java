@@ -22,6 +22,9 @@ public interface OlderFormats {
   /// Converts the header of a segment that has another format, or throws if that is unknown.
   byte[] segment(byte[] header);
 
+  /// Converts a time series' expiry clock, or returns it unchanged if its version is unknown.
+  byte[] expiryClock(byte[] record);
+
   /// Converts a synced table's record of lost rows, which has version 1.
   byte[] syncLosses(byte[] record);
 

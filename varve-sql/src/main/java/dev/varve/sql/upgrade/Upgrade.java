@@ -137,6 +137,11 @@ public final class Upgrade implements OlderFormats {
   }
 
   @Override
+  public byte[] expiryClock(byte[] record) {
+    return FirstExpiryClock.convert(record);
+  }
+
+  @Override
   public byte[] syncLosses(byte[] record) {
     return SyncRecords.losses(record);
   }

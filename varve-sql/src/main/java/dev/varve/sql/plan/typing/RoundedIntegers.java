@@ -13,8 +13,8 @@ import java.util.function.Function;
 
 /// Accepts a rounded integer where only an integer fits, as in `substr(s, floor(n / 2))`.
 ///
-/// As in PostgreSQL, such a result is a float or a `numeric`. Stored definitions use it as an
-/// integer.
+/// As in PostgreSQL, such a result is a float or a `numeric`. The call is one of the spellings that
+/// only Varve accepts, so strict mode rejects it.
 public final class RoundedIntegers {
   private static final Set<String> FUNCTIONS =
       Set.of("ceil", "ceiling", "floor", "round", "sign", "trunc");

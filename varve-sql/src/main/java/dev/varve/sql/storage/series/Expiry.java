@@ -70,6 +70,9 @@ final class Expiry {
 
   private ExpiryClock load(Table table) {
     byte[] stored = keyspace(table).get(key(table));
+    if (stored != null && stored[0] != ExpiryClock.VERSION) {
+      stored = store.older.expiryClock(stored);
+    }
     // Without a record, the newest row shows how far the clock had got.
     long newest = stored == null ? Math.floorDiv(newestMicros(table), 1000) : 0;
     return new ExpiryClock(lifetime(table), stored, Math.min(store.clock.millis(), newest));
