@@ -7,8 +7,4 @@ public final class InvariantError extends AssertionError {
   public InvariantError(String message) {
     super(message);
   }
-
-  public InvariantError(String message, Throwable cause) {
-    super(message, cause);
-  }
 }

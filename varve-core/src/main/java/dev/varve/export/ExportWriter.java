@@ -132,11 +132,6 @@ public final class ExportWriter {
     parts++;
   }
 
-  /// How many entries of ended keyspaces were written.
-  public long entries() {
-    return entries;
-  }
-
   /// How many bytes were written.
   public long bytes() {
     return bytes;

@@ -14,11 +14,6 @@ record ClosedSegment(long number, long bytes, long end, long lastSequence, long 
         one.place().number(), one.size(), one.end(), one.lastSequence(), nowMillis);
   }
 
-  /// The same, which counts up to there.
-  ClosedSegment cutAt(LaneEnd cut) {
-    return new ClosedSegment(number, bytes, cut.position(), cut.lastSequence(), leftMillis);
-  }
-
   SegmentRange range(int lane) {
     return new SegmentRange(lane, number, end, lastSequence);
   }

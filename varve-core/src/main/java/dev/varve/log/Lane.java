@@ -3,7 +3,6 @@ package dev.varve.log;
 import dev.varve.base.Bytes;
 import dev.varve.base.FailureLatch;
 import dev.varve.fs.NoSpaceException;
-import dev.varve.kv.UsageException;
 import dev.varve.log.RecoveredLog.RecoveredLane;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -553,42 +552,6 @@ final class Lane {
     List<ClosedSegment> all = new ArrayList<>(closed);
     all.add(ClosedSegment.of(segment(), env.clock().wallMillis()));
     return all;
-  }
-
-  /// Has everything behind the record `last` not count any more, durably. Needs the lane's lock,
-  /// and nobody syncing.
-  ///
-  /// @throws IOException when the device refuses
-  void restart(long last, long durableThrough) throws IOException {
-    LaneEnd cut = LaneEnd.find(env, number, all(), last);
-    if (cut.segment() == 0) {
-      throw new UsageException("the log does not reach back so far");
-    }
-    Segment next = maker.take(nextBytes, nextBytes, cut.segment());
-    List<ClosedSegment> all = all();
-    closed.clear();
-    try {
-      for (Segment segment : unsynced) {
-        segment.close();
-      }
-      unsynced.clear();
-      segment().close();
-      writeBegin(next, cut, durableThrough);
-      install(next, cut);
-      next.force(next.end(), false);
-      for (ClosedSegment one : all) {
-        if (one.number() < cut.segment()) {
-          closed.add(one);
-        } else if (one.number() == cut.segment()) {
-          closed.add(one.cutAt(cut));
-        } else {
-          env.fileSystem().delete(env.path(new SegmentPlace(number, one.number())));
-        }
-      }
-    } catch (IOException e) {
-      Throwable _ = env.failure().fail(e);
-      throw e;
-    }
   }
 
   /// Closes every file; after `sealed`, cuts the active segment to what it holds.

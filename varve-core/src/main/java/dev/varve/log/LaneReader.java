@@ -224,11 +224,6 @@ final class LaneReader implements AutoCloseable {
     return end.segment() == 0 || (atEnd && sealed);
   }
 
-  /// Whether the lane has segments.
-  boolean isEmpty() {
-    return chain.links().isEmpty();
-  }
-
   LaneChain chain() {
     return chain;
   }

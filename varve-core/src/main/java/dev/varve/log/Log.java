@@ -3,7 +3,6 @@ package dev.varve.log;
 import dev.varve.events.Recording;
 import dev.varve.events.SyncEvent;
 import dev.varve.kv.LogStats;
-import dev.varve.kv.UsageException;
 import dev.varve.log.RecoveredLog.RecoveredLane;
 import java.io.IOException;
 import java.time.Duration;
@@ -471,34 +470,6 @@ public final class Log implements AutoCloseable {
     return lanes.stream().flatMap(lane -> lane.ranges().stream()).toList();
   }
 
-  /// Removes every record with a greater number, durably: the next record gets the number behind.
-  /// For a log of one lane that replicates another's.
-  ///
-  /// @throws UsageException when the log has several lanes, or `number` was given back already
-  /// @throws IOException when the device refuses
-  public void truncateAfter(long number) throws IOException {
-    if (lanes.size() > 1) {
-      throw new UsageException("a log that is truncated has one lane, this one has several");
-    }
-    begin();
-    group.exclusively(
-        number,
-        () -> {
-          lock(0);
-          try {
-            if (number >= sequence.get()) {
-              return;
-            }
-            long durable = Math.min(durableThrough(), number);
-            lanes.getFirst().restart(number, durable);
-            sequence.set(number);
-            markedThrough = Math.min(markedThrough, number);
-          } finally {
-            unlock(0);
-          }
-        });
-  }
-
   /// Figures of this moment.
   public LogStats stats() {
     LaneFigures all = LaneFigures.NONE;
@@ -551,7 +522,7 @@ public final class Log implements AutoCloseable {
     }
     boolean cut = sealed;
     // A sync that is under way must not find its mapping gone.
-    group.exclusively(Long.MAX_VALUE, () -> closeLanes(cut));
+    group.exclusively(() -> closeLanes(cut));
   }
 
   private void closeLanes(boolean sealed) throws IOException {

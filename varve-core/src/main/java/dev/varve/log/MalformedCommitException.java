@@ -16,13 +16,6 @@ public final class MalformedCommitException extends RuntimeException {
     this.found = found;
   }
 
-  /// @param cause an exception that says what is wrong with it
-  public MalformedCommitException(String expected, RuntimeException cause) {
-    super("expected " + expected, cause);
-    this.expected = expected;
-    this.found = String.valueOf(cause.getMessage());
-  }
-
   String expected() {
     return expected;
   }

@@ -68,14 +68,13 @@ final class SyncGroup {
     return durableThrough;
   }
 
-  /// Runs `work`, which removes the records past `sequence`, while nobody syncs.
+  /// Runs `work` while nobody syncs.
   ///
   /// @throws IOException when `work` does
-  void exclusively(long sequence, Work work) throws IOException {
+  void exclusively(Work work) throws IOException {
     lock.lock();
     try {
       work.run();
-      durableThrough = Math.min(durableThrough, sequence);
     } finally {
       lock.unlock();
       wake();

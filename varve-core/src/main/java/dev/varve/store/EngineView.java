@@ -29,9 +29,6 @@ abstract class EngineView implements KeyspaceView {
   /// The store.
   abstract StoreCore store();
 
-  /// What the user opened, kept from being forgotten as long as this is in use.
-  abstract OpenStore owner();
-
   /// The keyspace that is read.
   abstract KeyspaceState keyspace();
 

@@ -22,11 +22,6 @@ final class SnapshotView extends EngineView {
   }
 
   @Override
-  OpenStore owner() {
-    return keyspace.owner();
-  }
-
-  @Override
   KeyspaceState keyspace() {
     return keyspace.keyspace();
   }

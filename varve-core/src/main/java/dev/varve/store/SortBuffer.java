@@ -46,10 +46,6 @@ final class SortBuffer implements AutoCloseable {
     this.bytesMax = bytesMax;
   }
 
-  boolean isEmpty() {
-    return count == 0;
-  }
-
   /// Adds an entry; false, without doing so, when the buffer is full. An empty one takes any entry.
   boolean add(byte[] key, byte[] value) {
     long bytes = (long) OVERHEAD_BYTES + key.length + value.length;

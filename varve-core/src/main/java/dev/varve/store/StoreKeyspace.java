@@ -75,7 +75,6 @@ final class StoreKeyspace extends EngineView implements Keyspace {
     return StoreFeed.fromNow(store, last -> StoreFeed.open(owner, filter, null, last));
   }
 
-  @Override
   OpenStore owner() {
     return owner;
   }

@@ -136,11 +136,6 @@ final class StoreTransaction implements Transaction {
     return moment;
   }
 
-  /// The number that says how old it is.
-  long id() {
-    return life.id();
-  }
-
   /// Whether it has ended, and how.
   State state() {
     return life.state();

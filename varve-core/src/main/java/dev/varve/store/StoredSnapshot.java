@@ -92,11 +92,6 @@ final class StoredSnapshot implements Snapshot {
     }
 
     @Override
-    OpenStore owner() {
-      return owner;
-    }
-
-    @Override
     KeyspaceState keyspace() {
       return image;
     }

@@ -39,11 +39,6 @@ final class TransactionView extends EngineView {
   }
 
   @Override
-  OpenStore owner() {
-    return keyspace.owner();
-  }
-
-  @Override
   KeyspaceState keyspace() {
     return keyspace.keyspace();
   }

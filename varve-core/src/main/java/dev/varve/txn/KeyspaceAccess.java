@@ -111,11 +111,6 @@ public final class KeyspaceAccess {
     var _ = keys.putIfAbsent(key, since);
   }
 
-  /// Whether a key is locked.
-  public boolean isLocked(byte[] key) {
-    return locked != null && locked.containsKey(key);
-  }
-
   boolean hasLocks() {
     return locked != null;
   }

@@ -169,11 +169,6 @@ public final class RecentCommits {
     return recording;
   }
 
-  /// The bytes that the chain takes, about.
-  public synchronized long memoryBytes() {
-    return accounted;
-  }
-
   /// Records what a commit writes that is about to become visible.
   public void record(long sequence, byte[] array, int offset, int end) {
     if (!recording) {

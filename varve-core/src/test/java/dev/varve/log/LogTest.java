@@ -390,25 +390,6 @@ final class LogTest {
     }
   }
 
-  @Test
-  void truncation_removes_the_tail_and_its_numbers_are_given_again() throws IOException {
-    MemoryFileSystem fs = fileSystem();
-    LogFixture f = LogFixture.open(fs, options(1, 4096));
-    appendNumbered(f, 1, 300);
-    f.log.syncNow();
-    f.log.truncateAfter(250);
-    assertEquals(250, f.log.durableThrough());
-    assertEquals(251, f.append(0, "other 251"));
-    f.log.truncateAfter(900);
-    f.log.truncateAfter(120);
-    assertEquals(numbered(1, 120), recover(fs.crash(new CrashImage(1, Mode.SYNCED_ONLY)), 1));
-    assertEquals(121, f.append(0, "other 121"));
-    f.close();
-    List<String> expected = new ArrayList<>(numbered(1, 120));
-    expected.add("other 121");
-    assertEquals(expected, recover(fs, 1));
-  }
-
   /// RELIABILITY P2: when a sync runs late by more than the interval, the writer does it himself.
   @Test
   void a_periodic_writer_syncs_himself_when_nobody_did_in_time() throws IOException {

@@ -47,12 +47,11 @@ final class SyncGroupTest {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       threads.add(
-          start(
-              () -> {
-                for (int round = 0; round < 30_000; round++) {
-                  group.await(given.incrementAndGet());
-                }
-              }));
+          start(() -> {
+            for (int round = 0; round < 30_000; round++) {
+              group.await(given.incrementAndGet());
+            }
+          }));
     }
     joinAll(threads);
     assertEquals(240_000, group.durableThrough());
@@ -64,25 +63,23 @@ final class SyncGroupTest {
       CountDownLatch syncing = new CountDownLatch(1);
       CountDownLatch go = new CountDownLatch(1);
       SyncGroup group =
-          group(
-              () -> {
-                syncing.countDown();
-                awaitQuietly(go);
-                throw new IllegalStateException("the device refused");
-              });
+          group(() -> {
+            syncing.countDown();
+            awaitQuietly(go);
+            throw new IllegalStateException("the device refused");
+          });
       AtomicInteger told = new AtomicInteger();
       List<Thread> threads = new ArrayList<>();
       for (int i = 1; i <= 5; i++) {
         long sequence = i;
         threads.add(
-            start(
-                () -> {
-                  try {
-                    group.await(sequence);
-                  } catch (IllegalStateException expected) {
-                    told.incrementAndGet();
-                  }
-                }));
+            start(() -> {
+              try {
+                group.await(sequence);
+              } catch (IllegalStateException expected) {
+                told.incrementAndGet();
+              }
+            }));
         assertTrue(syncing.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
       }
       awaitParked(threads);
@@ -98,19 +95,16 @@ final class SyncGroupTest {
     CountDownLatch cutting = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     Thread cutter =
-        start(
-            () -> {
-              try {
-                group.exclusively(
-                    3,
-                    () -> {
-                      cutting.countDown();
-                      awaitQuietly(go);
-                    });
-              } catch (java.io.IOException e) {
-                throw new AssertionError(e);
-              }
+        start(() -> {
+          try {
+            group.exclusively(() -> {
+              cutting.countDown();
+              awaitQuietly(go);
             });
+          } catch (java.io.IOException e) {
+            throw new AssertionError(e);
+          }
+        });
     assertTrue(cutting.await(PATIENCE_SECONDS, TimeUnit.SECONDS));
     Thread waiter = start(() -> group.await(5));
     awaitParked(List.of(waiter));

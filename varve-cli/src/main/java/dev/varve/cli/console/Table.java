@@ -29,11 +29,6 @@ public final class Table {
     return this;
   }
 
-  /// Whether there is no row.
-  public boolean isEmpty() {
-    return rows.isEmpty();
-  }
-
   /// The lines, without trailing blanks.
   public List<String> lines() {
     int[] widths = new int[right.length];

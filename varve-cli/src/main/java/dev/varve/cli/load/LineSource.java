@@ -3,9 +3,6 @@ package dev.varve.cli.load;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The lines of a stream, numbered from 1, without their ends (LF or CRLF) and without a byte order
@@ -18,7 +15,6 @@ final class LineSource {
   private final InputStream in;
   private final int lineBytesMax;
   private final byte[] buffer = new byte[BUFFER];
-  private final Deque<Line> givenBack = new ArrayDeque<>();
   private int position;
   private int limit;
   private long number;
@@ -28,16 +24,7 @@ final class LineSource {
   /// @param number which line of the stream it is
   /// @param bytes what is in it
   /// @param isTooLong whether it was longer than the source takes; then `bytes` are none
-  record Line(long number, byte[] bytes, boolean isTooLong) {
-    boolean isBlank() {
-      for (byte b : bytes) {
-        if (b != ' ' && b != '\t') {
-          return false;
-        }
-      }
-      return !isTooLong;
-    }
-  }
+  record Line(long number, byte[] bytes, boolean isTooLong) {}
 
   LineSource(InputStream in, int lineBytesMax) {
     this.in = in;
@@ -46,10 +33,6 @@ final class LineSource {
 
   /** The next line, or null at the end. */
   @Nullable Line next() throws IOException {
-    Line again = givenBack.poll();
-    if (again != null) {
-      return again;
-    }
     if (position == limit && !fill()) {
       return null;
     }
@@ -104,12 +87,5 @@ final class LineSource {
     position = 0;
     limit = Math.max(0, in.read(buffer));
     return limit > 0;
-  }
-
-  /** Gives lines back; they come again, in this order, before any other. */
-  void giveBack(List<Line> lines) {
-    for (Line line : lines.reversed()) {
-      givenBack.addFirst(line);
-    }
   }
 }

@@ -51,14 +51,10 @@ final class Quickstart {
     this.isKept = isKept;
   }
 
-  /// Runs it. Answers whether everything was as it should be.
+  /// Runs every step, and returns whether each had its expected result.
   ///
-  /// @throws UsageException when the directory holds another store
-  public boolean run() throws IOException {
-    return run(null);
-  }
-
-  /// As [#run()], with the rows of `file` as the main table if it is not null.
+  /// @param file the rows of the main table, or null for generated ones
+  /// @throws UsageException if the directory holds another store
   public boolean run(@Nullable LoadSource file) throws IOException {
     long begun = System.nanoTime();
     Map<String, Long> counts;

@@ -43,10 +43,6 @@ final class LargeValueTable implements LargeValues {
     }
   }
 
-  int size() {
-    return values.size();
-  }
-
   long memoryBytes() {
     return ENTRY_BYTES * values.size();
   }

@@ -113,7 +113,6 @@ final class RecordHeap {
 
   private volatile long allocatedBytes;
   private volatile boolean closed;
-  private long usedBytes;
 
   RecordHeap(ReaderEpochs epochs, MemoryBudget budget, Background background) {
     this.limbo = new Limbo(epochs, this::free);
@@ -125,11 +124,6 @@ final class RecordHeap {
   long allocatedBytes() {
     byte @Nullable [] ready = spare.get();
     return allocatedBytes + (ready == null ? 0 : ready.length);
-  }
-
-  /// What the records that are not retired take in them.
-  long usedBytes() {
-    return usedBytes;
   }
 
   /// Whether a record for an entry of so many bytes needs no more memory.
@@ -197,7 +191,6 @@ final class RecordHeap {
     if (!hasRoom(slab)) {
       unlinkPartial(slab);
     }
-    usedBytes += size;
     return slab << POSITION_BITS | position;
   }
 
@@ -215,7 +208,6 @@ final class RecordHeap {
     slabBytes[slab] = array.length;
     live[slab] = 1;
     account(array.length);
-    usedBytes += array.length;
     return slab << POSITION_BITS;
   }
 
@@ -392,7 +384,6 @@ final class RecordHeap {
   void retire(int address) {
     limbo.add(address);
     int size = size(address);
-    usedBytes -= size;
     limboBytes += size;
     if (limboBytes > ADVANCE_BYTES) {
       limboBytes = 0;

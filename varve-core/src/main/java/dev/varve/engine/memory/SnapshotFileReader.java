@@ -61,13 +61,6 @@ public final class SnapshotFileReader implements AutoCloseable {
   ///
   /// @throws CorruptionException when that is damaged
   /// @throws IOException when the device refuses
-  public SnapshotFileReader(FileSystem fileSystem, Path path) throws IOException {
-    this(fileSystem, path, StoreCipher.NONE);
-  }
-
-  /// As the other constructor, for a file that may be encrypted.
-  ///
-  /// @throws IOException if an I/O error occurs
   public SnapshotFileReader(FileSystem fileSystem, Path path, StoreCipher store)
       throws IOException {
     this.path = path;

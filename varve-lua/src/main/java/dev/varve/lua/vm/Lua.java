@@ -56,10 +56,6 @@ public final class Lua {
     return meter;
   }
 
-  public LuaTable globals() {
-    return globals;
-  }
-
   /// Sets the globals of all functions.
   public void setGlobals(LuaTable table) {
     globals = table;

@@ -65,10 +65,6 @@ final class MemberMap {
     }
   }
 
-  boolean contains(byte[] name) {
-    return get(name) != null;
-  }
-
   byte @Nullable [] get(byte[] name) {
     if (names == 0) {
       int at = find(name);

@@ -125,11 +125,6 @@ public final class Schema {
     return all(Table.class);
   }
 
-  /// Returns the views.
-  public List<View> views() {
-    return all(View.class);
-  }
-
   /// Returns the visible definitions of a class.
   public <T extends Definition> List<T> all(Class<T> kind) {
     return entries().stream()

@@ -203,12 +203,6 @@ public final class FunctionRegistry {
     return all;
   }
 
-  /// Returns whether a function of this name can return a different value on every call.
-  public boolean isVolatile(String name) {
-    return overloads(name).stream()
-        .anyMatch(f -> f.traits().contains(ScalarFunction.Trait.VOLATILE));
-  }
-
   /// Returns whether the application has added a function that statements call by this name.
   public boolean isAdded(String name) {
     return added.containsKey(name) && !ReservedFunctions.isAggregate(name);

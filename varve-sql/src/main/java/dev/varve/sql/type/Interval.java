@@ -4,7 +4,6 @@ import dev.varve.sql.type.time.DateTimes;
 import dev.varve.sql.type.time.IntervalFields;
 import dev.varve.sql.type.time.IntervalParser;
 import dev.varve.sql.type.time.IntervalStyle;
-import java.math.BigDecimal;
 
 /// A span of months, days and microseconds. In comparisons a month is 30 days and a day 24 hours.
 public record Interval(int months, int days, long micros) {
@@ -82,11 +81,6 @@ public record Interval(int months, int days, long micros) {
   /// Negates every field.
   public Interval negate() {
     return new Interval(0, 0, 0).minus(this);
-  }
-
-  /// Multiplies. Fractions of months and days carry into the next smaller field.
-  public Interval times(BigDecimal factor) {
-    return times(factor.doubleValue());
   }
 
   /// Multiplies. Fractions of months and days carry into the next smaller field.

@@ -51,11 +51,6 @@ public record SqlType(
     Kind(String sqlName) {
       this.sqlName = sqlName;
     }
-
-    /// Returns the name in SQL.
-    public String sqlName() {
-      return sqlName;
-    }
   }
 
   /// The array of a [ColumnVector] that holds values of a type.

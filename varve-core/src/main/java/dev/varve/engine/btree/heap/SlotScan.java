@@ -51,10 +51,6 @@ final class SlotScan implements AutoCloseable {
     }
   }
 
-  long size() {
-    return size;
-  }
-
   /** Has the window hold `length` bytes of the file from `from`. */
   private int load(long from, int length) throws IOException {
     if (from < begin || from + length > begin + count) {

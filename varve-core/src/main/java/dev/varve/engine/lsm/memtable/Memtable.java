@@ -284,16 +284,6 @@ public final class Memtable implements AutoCloseable {
     return arena.kind(entry) == RecordArena.TOMBSTONE;
   }
 
-  /// The array that holds an entry's value; it must not be changed.
-  public byte[] array(int entry) {
-    return arena.array(entry);
-  }
-
-  /// Where an entry's value begins in [#array].
-  public int valueOffset(int entry) {
-    return (int) (arena.value(entry) >>> 32);
-  }
-
   /// How many bytes an entry's value has; a tombstone has none.
   public int valueLength(int entry) {
     return (int) arena.value(entry);

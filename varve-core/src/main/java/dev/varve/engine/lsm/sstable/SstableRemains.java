@@ -483,11 +483,6 @@ public final class SstableRemains implements AutoCloseable {
     return block.valueLength(at);
   }
 
-  /// How many entries it came past.
-  public long entries() {
-    return entries;
-  }
-
   /// Everything that is damaged, one sentence each, with file and offset; complete when [#next] has
   /// come to the end.
   public List<String> problems() {

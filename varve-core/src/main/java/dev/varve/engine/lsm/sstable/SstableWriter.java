@@ -441,11 +441,6 @@ public final class SstableWriter implements AutoCloseable {
     }
   }
 
-  /// Whether the file is complete, durable and has its name.
-  public boolean isFinished() {
-    return finished;
-  }
-
   @Override
   public void close() throws IOException {
     environment.budget().use(-memoryBytes);

@@ -133,11 +133,6 @@ public final class Partitions implements Host {
     return new WholeShards(coordinator);
   }
 
-  /// Returns the statistics of the transactions that this node coordinates.
-  public Coordinator.Statistics statistics() {
-    return coordinator.statistics();
-  }
-
   @Nullable Partition get(int id) {
     return byId.get(id);
   }

@@ -124,12 +124,6 @@ public record WholeShards(Coordinator coordinator) {
         });
   }
 
-  /// Returns a log index of each shard, such that every transaction is before or after all of them,
-  /// and every slot has one owner.
-  public Map<Integer, Long> cut() {
-    return cut(indexes -> indexes);
-  }
-
   /// Passes such indexes to `whileLocked`, and returns its result once the locks have proved to be
   /// held throughout. It is called again after a [NotCommittedException].
   public <T> T cut(Function<Map<Integer, Long>, T> whileLocked) {

@@ -2,8 +2,6 @@ package dev.varve.sql.storage.column;
 
 import static dev.varve.sql.storage.column.ByteOutput.LONG;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /// Compressed integers, of which any range can be read without decoding the rest.
@@ -70,21 +68,6 @@ public final class IntegerList {
       }
       starts[block] = in.skip((packed * width(head) + 7) / 8);
     }
-  }
-
-  /// Wraps decoded values.
-  IntegerList(long[] values) {
-    count = values.length;
-    bytes = new byte[Long.BYTES * count];
-    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().put(values);
-    base = 0;
-    factor = 1;
-    heads = new byte[Math.ceilDiv(count, BLOCK)];
-    Arrays.fill(heads, (byte) (WIDTH_MAX + 1));
-    starts = new int[heads.length];
-    Arrays.setAll(starts, block -> block * BLOCK * Long.BYTES);
-    mins = new long[heads.length];
-    extras = mins;
   }
 
   private static int skipRuns(ByteInput in, int size) {

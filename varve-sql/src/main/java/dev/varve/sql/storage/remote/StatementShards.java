@@ -68,10 +68,6 @@ public abstract sealed class StatementShards implements ShardAccess
   /// Returns the slot map of the statement's snapshot.
   abstract SlotMap slots();
 
-  public static StatementShards of(StatementContext context) {
-    return RemoteWork.of(context).access();
-  }
-
   @Override
   public int shardOf(int slot) {
     return slots().shardOf(slot);
