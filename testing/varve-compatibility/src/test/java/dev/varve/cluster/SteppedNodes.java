@@ -1,6 +1,7 @@
 package dev.varve.cluster;
 
 import dev.varve.cluster.group.Tuning;
+import dev.varve.fs.FileSystem;
 import dev.varve.server.config.ServerConfig;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -12,12 +13,13 @@ public final class SteppedNodes {
 
   /// Starts a node that calls `onStep` on the thread that has reached a step.
   public static ClusterNode start(
-      NodeDirectory directory, ServerConfig config, Tuning tuning, Consumer<String> onStep) {
+      NodeDirectory directory,
+      ServerConfig config,
+      Tuning tuning,
+      FileSystem files,
+      Consumer<String> onStep) {
     Environment real = Environment.REAL;
     return ClusterNode.start(
-        directory,
-        config,
-        tuning,
-        new Environment(real.fileSystem(), real.route(), real.committer(), onStep));
+        directory, config, tuning, new Environment(files, real.route(), real.committer(), onStep));
   }
 }

@@ -1,6 +1,7 @@
 package dev.varve.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.varve.Varve;
@@ -13,6 +14,7 @@ import dev.varve.kv.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.ResultSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -46,6 +48,35 @@ final class ClusterTest {
   @Tag("slow")
   void closed_sites_are_whole_and_take_writes() throws Exception {
     checkSites("closed");
+  }
+
+  @Test
+  @Tag("slow")
+  void a_site_that_is_killed_during_its_upgrade_is_whole() throws Exception {
+    release.unpack(FILE, directory);
+    Path root = directory.resolve("killed/primary");
+    List<Script> scripts = Script.readAll(release.file(Script.RECORDED), Writer.CLUSTER);
+    KillImages killer = new KillImages(root, directory, Integer.getInteger("varve.kills", 2));
+    List<Path> images;
+    try (Site site = new Site(root, SNAPSHOT_AFTER, Site.config(root), killer.files());
+        SqlClient sql = new SqlClient(site, "default", Deployment.PASSWORD)) {
+      site.awaitHealthy(Writer.SHARDS);
+      // The first session runs the upgrade's numbered steps.
+      assertEquals(List.of("1"), sql.execute("SELECT 1", ResultSet::getString));
+      images = killer.finish();
+    }
+    assertFalse(images.isEmpty(), "the upgrade was not interrupted");
+    for (Path image : images) {
+      try (Site site = new Site(image, SNAPSHOT_AFTER);
+          Runner runner = new Runner(site, release)) {
+        site.awaitHealthy(Writer.SHARDS);
+        runner.check(scripts, Script.READ);
+        assertReplicasAreEqual(site);
+      }
+      for (Path node : Release.list(image)) {
+        assertValid(node.resolve("cluster"));
+      }
+    }
   }
 
   private void checkSites(String state) throws Exception {
@@ -95,17 +126,16 @@ final class ClusterTest {
   }
 
   private static void assertReplicasAreEqual(Site site) throws Exception {
-    site.admin(
-        admin -> {
-          for (int shard = 0; shard < Writer.SHARDS; shard++) {
-            Collection<String> checksums = admin.checksums(shard).byAddress().values();
-            if (checksums.contains("")) {
-              throw new UsageException("a replica of shard " + shard + " did not answer");
-            }
-            assertEquals(site.ports().size(), checksums.size());
-            assertEquals(1, Set.copyOf(checksums).size(), "replicas differ in shard " + shard);
-          }
-        });
+    site.admin(admin -> {
+      for (int shard = 0; shard < Writer.SHARDS; shard++) {
+        Collection<String> checksums = admin.checksums(shard).byAddress().values();
+        if (checksums.contains("")) {
+          throw new UsageException("a replica of shard " + shard + " did not answer");
+        }
+        assertEquals(site.ports().size(), checksums.size());
+        assertEquals(1, Set.copyOf(checksums).size(), "replicas differ in shard " + shard);
+      }
+    });
   }
 
   private static void assertValid(Path node) throws IOException {

@@ -23,9 +23,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Cuts the power before each change of a file while the layers of a store are upgraded.
@@ -37,6 +39,7 @@ final class InterruptedUpgradeTest {
   }
 
   @TempDir Path directory;
+  private Path key;
 
   static List<Release> releases() throws IOException {
     return Release.with(Writer.PLAIN + Writer.ARCHIVE);
@@ -46,12 +49,19 @@ final class InterruptedUpgradeTest {
     return Release.with(LenientDefinitions.FILE);
   }
 
+  static Stream<Arguments> stores() throws IOException {
+    return releases().stream()
+        .flatMap(release ->
+            Stream.of(Writer.PLAIN, Writer.ENCRYPTED).map(kind -> Arguments.of(release, kind)));
+  }
+
   @ParameterizedTest
-  @MethodSource("releases")
+  @MethodSource("stores")
   @Tag("slow")
-  void all_data_is_whole(Release release) throws Exception {
-    release.unpack(Writer.PLAIN + Writer.ARCHIVE, directory);
-    List<Script> scripts = Script.readAll(release.file(Script.RECORDED), Writer.PLAIN);
+  void all_data_is_whole(Release release, String kind) throws Exception {
+    release.unpack(kind + Writer.ARCHIVE, directory);
+    key = kind.equals(Writer.ENCRYPTED) ? directory.resolve(Writer.KEY_FILE) : null;
+    List<Script> scripts = Script.readAll(release.file(Script.RECORDED), kind);
     interrupt(
         directory.resolve("killed"),
         store -> {
@@ -127,12 +137,12 @@ final class InterruptedUpgradeTest {
     return LenientDefinitions.answers(database, queries);
   }
 
-  private static Store open(FileSystem disk) {
-    return Varve.builder(STORE).fileSystem(disk).mustExist().open();
+  private Store open(FileSystem disk) {
+    return Standalone.builder(STORE, key).fileSystem(disk).mustExist().open();
   }
 
   /// Checks each state that a power cut can leave, and expects the catalog of a whole upgrade.
-  private static void interrupt(Path fixture, Check check) throws Exception {
+  private void interrupt(Path fixture, Check check) throws Exception {
     MemoryFileSystem disk = Release.load(fixture, STORE);
     // Recovery yields a prefix of the commits, so images with one last commit have the same data.
     Map<Long, MemoryFileSystem> images = new ConcurrentSkipListMap<>();

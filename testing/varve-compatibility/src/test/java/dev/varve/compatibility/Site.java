@@ -6,6 +6,8 @@ import dev.varve.cluster.Refounding;
 import dev.varve.cluster.SteppedNodes;
 import dev.varve.cluster.group.Tuning;
 import dev.varve.cluster.net.ClusterKey;
+import dev.varve.fs.FileSystem;
+import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.VarveException;
 import dev.varve.server.cluster.LayoutStatus;
@@ -38,6 +40,11 @@ final class Site implements Deployment, AutoCloseable {
   }
 
   Site(Path root, ByteSize snapshotAfter, ServerConfig settings) throws Exception {
+    this(root, snapshotAfter, settings, OsFileSystem.INSTANCE);
+  }
+
+  Site(Path root, ByteSize snapshotAfter, ServerConfig settings, FileSystem files)
+      throws Exception {
     directories = Release.list(root);
     ServerConfig config = settings.with("bind", host());
     Tuning tuning = new Tuning(ELECTION_TIMEOUT, Duration.ofSeconds(10), snapshotAfter);
@@ -45,7 +52,7 @@ final class Site implements Deployment, AutoCloseable {
       for (Path directory : directories) {
         nodes.add(
             SteppedNodes.start(
-                new NodeDirectory(directory), config, tuning, step -> onStep.accept(step)));
+                new NodeDirectory(directory), config, tuning, files, step -> onStep.accept(step)));
       }
     } catch (RuntimeException e) {
       close();
