@@ -23,6 +23,7 @@ import java.net.URLEncoder;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -163,24 +164,8 @@ final class WriteApi {
   /// Moves the credentials to a Basic header and all else to the query, which is what a follower
   /// passes to the leader.
   private Request normalize(Request request) {
-    String authorization = request.header("Authorization");
-    String password = parameter(request, "p");
     boolean third = request.path().startsWith("/api/v3/");
-    boolean isPassword =
-        authorization.regionMatches(true, 0, "Bearer ", 0, 7) && tokens.find(authorization) == null;
-    if (isPassword || authorization.regionMatches(true, 0, "Token ", 0, 6)) {
-      String token = authorization.substring(isPassword ? 7 : 6);
-      authorization = basic(token.contains(":") ? token : User.DEFAULT + ":" + token);
-    } else if (authorization.isEmpty() && !password.isEmpty()) {
-      String user = parameter(request, "u");
-      authorization = basic((user.isEmpty() ? User.DEFAULT : user) + ":" + password);
-    }
-    // Writers of version 1 send this login if they are given none.
-    if (authorization.equals(basic("root:root"))
-        && Peer.join(Identity.find(service, "root")).isEmpty()) {
-      authorization = "";
-    }
-    HttpHeaders headers = new DefaultHttpHeaders().set("Authorization", authorization);
+    HttpHeaders headers = new DefaultHttpHeaders().set("Authorization", authorization(request));
     if (request.path().equals("/query")) {
       // A page of another site can make a browser send a GET without an Origin header.
       if (request.header("Sec-Fetch-Site").endsWith("-site")) {
@@ -215,6 +200,36 @@ final class WriteApi {
                 URLEncoder.encode(request.header("Content-Encoding"), UTF_8),
                 third && parameter(request, "accept_partial").equalsIgnoreCase("false"));
     return new Request(request.method(), "/write", query, headers, request.body());
+  }
+
+  private String authorization(Request request) {
+    String header = request.header("Authorization").strip();
+    String[] parts = header.split(" +", 2);
+    String scheme = parts[0].toLowerCase(Locale.ROOT);
+    String password = parameter(request, "p");
+    if (scheme.equals("bearer") && tokens.find(header) != null) {
+      return header;
+    } else if (parts.length == 1 || !Set.of("basic", "bearer", "token").contains(scheme)) {
+      // Clients without a token send the scheme alone.
+      String user = parameter(request, "u");
+      header =
+          password.isEmpty() ? "" : basic((user.isEmpty() ? User.DEFAULT : user) + ":" + password);
+    } else if (!scheme.equals("basic")) {
+      header = basic(parts[1].contains(":") ? parts[1] : User.DEFAULT + ":" + parts[1]);
+    }
+    // Writers of version 1 send the first two if they are given no login.
+    boolean isNoLogin =
+        header.isEmpty()
+            || header.equals(basic(":"))
+            || (header.equals(basic("root:root"))
+                && Peer.join(Identity.find(service, "root")).isEmpty());
+    return isNoLogin || hasNoLogins() ? "" : header;
+  }
+
+  /// InfluxDB without authentication ignores any credentials.
+  private boolean hasNoLogins() {
+    User only = service.users.cached(User.DEFAULT);
+    return only != null && only.isOpen() && service.users.cachedNames().size() == 1;
   }
 
   private static String basic(String credentials) {
@@ -305,10 +320,10 @@ final class WriteApi {
 
   private byte[] unpack(Request request) {
     String encoding = parameter(request, "encoding");
-    if (encoding.isEmpty() || encoding.equalsIgnoreCase("identity")) {
-      return request.body();
-    } else if (!encoding.equalsIgnoreCase("gzip")) {
+    if (encoding.matches("(?i)br|compress|deflate|lz4|snappy|zlib|zstd")) {
       throw new Rejection(415, "the content encoding must be gzip or identity");
+    } else if (!encoding.matches("(?i)(x-)?gzip")) {
+      return request.body(); // InfluxDB 1 ignores other values, such as the name of a charset.
     }
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(request.body()))) {
       byte[] text = in.readNBytes(bodyLimit);

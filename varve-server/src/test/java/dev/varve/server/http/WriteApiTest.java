@@ -1,11 +1,13 @@
 package dev.varve.server.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.TestClient;
 import dev.varve.server.TestServer;
+import dev.varve.sql.ingest.Origin;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -220,5 +222,43 @@ class WriteApiTest {
             .toList();
     replies.forEach(reply -> assertEquals(204, reply.join().statusCode(), reply.join().body()));
     assertEquals("144", admin.value("s", "SELECT count(*) FROM a, b"));
+  }
+
+  @Test
+  @Tag("slow")
+  void a_server_without_logins_ignores_credentials() {
+    for (String header : List.of("Token", "Token ", "Bearer ", "Token a:b", "Basic Og==", "X y")) {
+      assertEquals(204, status(post(new ApiClient(anonymous.port(), header), "/write", "m f=1")));
+    }
+    assertEquals(204, status(post(anonymous, "/write?u=a&p=b", "m f=1")));
+    varve.connect().call("acl setuser default >secret");
+    for (String header : List.of("Token", "Token ", "Bearer ", "Token a:b", "Basic Og==", "X y")) {
+      assertEquals(401, status(post(new ApiClient(anonymous.port(), header), "/write", "m f=1")));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void long_names_shared_keys_and_other_bytes_are_stored() {
+    String name = "x".repeat(300);
+    byte[] lines =
+        ("m,k=a,t=\u00ff k=1,s=\"\u00fe\"," + name + "=2 1\nm,k=a,t=\u00ff k=3 1")
+            .getBytes(ISO_8859_1);
+    assertEquals(
+        204,
+        status(
+            anonymous
+                .request("/write")
+                .header("Content-Encoding", "utf-8")
+                .POST(BodyPublishers.ofByteArray(lines))));
+    assertEquals(
+        "a 3 ff fe 2",
+        admin.value(
+            "s",
+            "SELECT string_agg(concat_ws(' ', k, k_double, encode(t, 'hex'), encode(s, 'hex'), "
+                + Origin.LINES.name(name)
+                + "), ', ') FROM m"));
+    assertEquals(204, status(post(anonymous, "/write", "%sa f=1\n%<sb f=2".formatted(name))));
+    assertEquals("2", admin.value("s", "SELECT sum(f) FROM " + Origin.LINES.name(name + "b")));
   }
 }

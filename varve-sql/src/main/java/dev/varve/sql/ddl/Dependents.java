@@ -10,7 +10,9 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +31,10 @@ record Dependents(DdlContext ddl) {
               "the primary key of " + ddl.describe(before), List.of(), groupingByKey(table));
     }
     List<Column> after = ddl.schema().table(table.id()).columns();
+    Map<Integer, Column> bySlot = new HashMap<>();
+    after.forEach(column -> bySlot.put(column.slot(), column));
     for (Column column : table.columns()) {
-      Column now = inSlot(after, column.slot());
+      Column now = bySlot.get(column.slot());
       if (now == null) {
         new Drops(ddl, cascade)
             .dependentsOf(

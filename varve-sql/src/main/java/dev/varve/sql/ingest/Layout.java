@@ -48,10 +48,16 @@ final class Layout {
     /// Whether some fields have no column, and are only in the template.
     boolean partial;
 
-    /// The definitions of new columns, by name.
-    final Map<String, String> added = new LinkedHashMap<>(0);
+    /// The types of new columns, by name.
+    final Map<String, SqlType> added = new LinkedHashMap<>(0);
 
     private final Map<Integer, Object> inexact = new HashMap<>(0);
+    private final Map<String, RecordedField> mapped = new LinkedHashMap<>(0);
+
+    private void map(String column, RecordedField field) {
+      changes.add(field.action(column));
+      mapped.merge(column, field, Layout::merge);
+    }
 
     boolean needsChange() {
       return !changes.isEmpty() || !widened.isEmpty();
@@ -72,7 +78,7 @@ final class Layout {
   private final List<Column> columns;
   private final Map<String, Integer> positions = new HashMap<>();
   private final Map<String, List<Integer>> byPath = new HashMap<>();
-  private final @Nullable RecordedField[] fields;
+  private final List<@Nullable RecordedField> fields = new ArrayList<>();
   private final Set<String> fixed;
 
   /// Columns in `fixed` are not widened.
@@ -81,9 +87,8 @@ final class Layout {
     this.origin = origin;
     this.fixed = fixed;
     series = requireNonNull(table.series());
-    columns = table.columns();
-    fields = new RecordedField[columns.size()];
-    for (int i = 0; i < fields.length; i++) {
+    columns = new ArrayList<>(table.columns());
+    for (int i = 0; i < columns.size(); i++) {
       Column column = columns.get(i);
       positions.put(column.name(), i);
       defaulted.set(
@@ -93,7 +98,7 @@ final class Layout {
               || column.generatedSql() != null
               || column.type().domain() != null);
       RecordedField field = RecordedField.of(table, column);
-      fields[i] = field;
+      fields.add(field);
       if (field != null) {
         byPath.computeIfAbsent(field.path(), _ -> new ArrayList<>(1)).add(i);
       }
@@ -117,6 +122,34 @@ final class Layout {
             series),
         origin,
         Set.of());
+  }
+
+  /// Acts as if the table had a row's changes. The layout can then plan further ones, but not
+  /// insert.
+  void assume(Row row) {
+    row.added.forEach((name, type) -> {
+      positions.put(name, columns.size());
+      columns.add(new Column(name, type, -1));
+      fields.add(null);
+    });
+    row.widened.forEach((name, type) -> {
+      int position = requireNonNull(positions.get(name));
+      columns.set(position, new Column(name, type, columns.get(position).slot()));
+    });
+    row.mapped.forEach((name, field) -> {
+      int position = requireNonNull(positions.get(name));
+      RecordedField old = fields.get(position);
+      fields.set(position, old == null ? field : merge(old, field));
+      if (old == null) {
+        byPath.computeIfAbsent(field.path(), _ -> new ArrayList<>(1)).add(position);
+      }
+    });
+  }
+
+  private static RecordedField merge(RecordedField old, RecordedField more) {
+    Map<String, String> channels = new HashMap<>(old.channels());
+    channels.putAll(more.channels());
+    return new RecordedField(old.path(), old.kind(), channels);
   }
 
   /// Returns a `numeric` for a time beyond the column's range, so that only its row is rejected.
@@ -151,7 +184,10 @@ final class Layout {
               (path.equals(Reading.BUCKET) || path.equals(Reading.POLICY))
                   && !series.deduplicates()
                   && !positions.containsKey(path);
-          if (!skipped && !(value instanceof Template)) {
+          if (value instanceof Reading.TagAndField(Object tag, Object field)) {
+            var _ = place(row, path, tag, true);
+            var _ = place(row, path, field, false);
+          } else if (!skipped && !(value instanceof Template)) {
             var _ = place(row, path, value, reading.tags().contains(path));
           }
         });
@@ -167,16 +203,14 @@ final class Layout {
   private void placeTemplate(Row row, Template template) {
     String name = requireNonNull(place(row, Reading.MESSAGE, template.with(row.inexact), false));
     Integer position = positions.get(name);
-    RecordedField known = position == null ? null : fields[position];
+    RecordedField known = position == null ? null : fields.get(position);
     known = known != null ? known : new RecordedField(Reading.MESSAGE, "");
     String key = template.channel.key();
     if (known.channels().containsKey(key)) {
       return;
     }
     if (known.canAdd(template.channel.text())) {
-      row.changes.add(
-          new RecordedField(Reading.MESSAGE, "", Map.of(key, template.channel.text()))
-              .action(name));
+      row.map(name, new RecordedField(Reading.MESSAGE, "", Map.of(key, template.channel.text())));
     } else {
       row.partial = true;
     }
@@ -186,7 +220,7 @@ final class Layout {
   private @Nullable String place(Row row, String path, Object value, boolean isTag) {
     String kind = origin == Origin.LINES ? "" : FieldTypes.kind(value);
     for (int position : byPath.getOrDefault(path, List.of())) {
-      String only = requireNonNull(fields[position]).kind();
+      String only = requireNonNull(fields.get(position)).kind();
       if ((only.isEmpty() || kind.isEmpty() || only.equals(kind))
           && take(row, position, path, value)) {
         Column column = columns.get(position);
@@ -199,16 +233,16 @@ final class Layout {
     String name = path.equals(Reading.MESSAGE) ? path : origin.name(path);
     for (int choice = 2; positions.containsKey(name) || row.added.containsKey(name); ) {
       Integer position = positions.get(name);
-      if (position != null && fields[position] == null && take(row, position, path, value)) {
+      if (position != null && fields.get(position) == null && take(row, position, path, value)) {
         if (origin != Origin.LINES) {
-          row.changes.add(new RecordedField(path, "").action(name));
+          row.map(name, new RecordedField(path, ""));
         }
         return name;
       }
       name =
           isNumbered(row, position, path, value)
               ? origin.name(path, choice++)
-              : name + "_" + FieldTypes.kind(value);
+              : Origin.shorten(name + "_" + FieldTypes.kind(value));
     }
     if (origin != Origin.LINES
         && path.startsWith("/")
@@ -217,8 +251,8 @@ final class Layout {
       row.partial = true;
       return null;
     }
-    row.added.put(name, Names.quote(name) + " " + FieldTypes.of(value));
-    row.changes.add(new RecordedField(path, kind).action(name));
+    row.added.put(name, FieldTypes.of(value));
+    row.map(name, new RecordedField(path, kind));
     if (isTag) {
       addToKey(row, name);
     }

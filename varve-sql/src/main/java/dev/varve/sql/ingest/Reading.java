@@ -11,7 +11,7 @@ import java.util.Set;
 /// @param table the exact name of a table on the search path
 /// @param fields the values by [path][dev.varve.sql.catalog.RecordedField#path]. Each is a `Long`,
 ///   `Float`, `Double`, `BigDecimal`, `Boolean`, `String`, `byte[]`, [ByteRange], `Json`,
-///   `ArrayValue`, [LongArray] or [Template].
+///   `ArrayValue`, [LongArray], [Template] or [TagAndField].
 /// @param tags the paths of the fields that tell series apart
 public record Reading(String table, Instant time, Map<String, Object> fields, Set<String> tags) {
   /// The path of a message's topic.
@@ -34,6 +34,9 @@ public record Reading(String table, Instant time, Map<String, Object> fields, Se
 
   /// The tag that keeps times apart within one microsecond.
   static final String NANOS = "_nanos";
+
+  /// The values of a tag and of a field that have the same path. Each gets a column.
+  public record TagAndField(Object tag, Object field) {}
 
   /// Creates a reading without tags.
   public Reading(String table, Instant time, Map<String, Object> fields) {

@@ -55,16 +55,52 @@ final class SeriesTables {
         name,
         _ -> {
           Table table = session.schema().findTable(name);
-          return table == null || table.timeColumn() < 0
-              ? null
-              : new Layout(table, origin, fixed.computeIfAbsent(name, _ -> new HashSet<>()));
+          return table == null || table.timeColumn() < 0 ? null : layout(name, table);
         });
+  }
+
+  private Layout layout(String name, Table table) {
+    return new Layout(table, origin, fixed.computeIfAbsent(name, _ -> new HashSet<>()));
   }
 
   @Nullable String problem(String table) {
     return full.contains(table) && !problems.containsKey(table)
         ? "it would have more than " + SeriesWriter.COLUMNS_MAX + " columns"
         : problems.get(table);
+  }
+
+  /// Changes each existing table once for all readings. [#adapt] deals with any that fail.
+  void extendTogether(Iterable<Reading> readings) {
+    Map<String, Extension> plans = new LinkedHashMap<>();
+    for (Reading reading : readings) {
+      String table = reading.table();
+      Layout known = problems.containsKey(table) ? null : find(table);
+      if (known == null) {
+        continue;
+      }
+      Extension plan = plans.computeIfAbsent(table, _ -> new Extension(layout(table, known.table)));
+      Layout.Row row = place(plan.layout, reading);
+      if (row != null && row.needsChange() && !isTooWide(row)) {
+        plan.add(row);
+      }
+    }
+    plans.forEach((table, plan) -> {
+      String actions = plan.actions();
+      try {
+        if (!actions.isEmpty()) {
+          layouts.remove(table);
+          alter(table, actions);
+        }
+      } catch (SqlException e) {
+        if (!Errors.isAboutData(e)) {
+          throw e;
+        }
+      }
+    });
+  }
+
+  private static boolean isTooWide(Layout.Row row) {
+    return row.width() > Math.max(row.cells.length, SeriesWriter.COLUMNS_MAX);
   }
 
   /// Changes a reading's table until it fits, or until there is a [#problem]. Each change commits.
@@ -81,7 +117,7 @@ final class SeriesTables {
         if (row == null || !row.needsChange()) {
           return;
         }
-        if (row.width() > Math.max(row.cells.length, SeriesWriter.COLUMNS_MAX)) {
+        if (isTooWide(row)) {
           full.add(table);
           return;
         }
@@ -135,7 +171,7 @@ final class SeriesTables {
           Layout.Row row = empty.place(reading);
           if (!row.changes.isEmpty() && row.width() <= SeriesWriter.COLUMNS_MAX) {
             String name = Names.quote(reading.table());
-            define(name, row.added.values(), deduplicates);
+            define(name, Extension.definitions(row.added), deduplicates);
             run("ALTER TABLE " + name + " " + String.join(", ", row.changes));
             created.add(name);
           }
@@ -189,7 +225,8 @@ final class SeriesTables {
       alter(
           table,
           Stream.concat(
-                  row.added.values().stream().map("ADD COLUMN "::concat), row.changes.stream())
+                  Extension.definitions(row.added).stream().map("ADD COLUMN "::concat),
+                  row.changes.stream())
               .collect(Collectors.joining(", ")));
       return;
     }

@@ -50,6 +50,7 @@ public final class SeriesWriter {
   private final Supplier<Cancellation> cancellations;
   private Consumer<String> changes = _ -> {};
   private boolean allOrNothing;
+  private BitSet rejectedAt = new BitSet();
 
   /// Creates a writer of the line protocol on a session in auto-commit mode.
   ///
@@ -80,6 +81,11 @@ public final class SeriesWriter {
     return this;
   }
 
+  /// Returns whether the last write has rejected the reading at a position, counted from 0.
+  public boolean wasRejected(int position) {
+    return rejectedAt.get(position);
+  }
+
   /// Creates a time series unless it exists, and throws if the name cannot be used.
   public void create(String table) {
     create(new Reading(table, Instant.EPOCH, Map.of()));
@@ -108,6 +114,7 @@ public final class SeriesWriter {
         if (attempt > 1) {
           tables.refresh();
           tables.createMissing(readings);
+          tables.extendTogether(readings);
           for (Reading reading : readings) {
             tables.adapt(reading);
           }
@@ -132,7 +139,12 @@ public final class SeriesWriter {
   }
 
   /// The rows that share a statement. They keep their order, on which deduplication depends.
-  private record Group(String table, Layout layout, BitSet columns, List<@Nullable Object[]> rows) {
+  private record Group(
+      String table,
+      Layout layout,
+      BitSet columns,
+      List<@Nullable Object[]> rows,
+      List<Integer> positions) {
     boolean takes(Layout.Row row) {
       return layout.defaulted.stream().allMatch(i -> columns.get(i) == row.used.get(i));
     }
@@ -158,8 +170,10 @@ public final class SeriesWriter {
       try {
         // A deferred constraint would fail the commit, and so the valid rows too.
         session.execute("SET CONSTRAINTS ALL IMMEDIATE").close();
+        rejectedAt = new BitSet();
+        int position = 0;
         for (Reading reading : readings) {
-          if (!add(reading)) {
+          if (!add(reading, position++)) {
             return null;
           }
         }
@@ -174,19 +188,19 @@ public final class SeriesWriter {
       }
     }
 
-    private boolean add(Reading reading) {
+    private boolean add(Reading reading, int position) {
       Layout layout = tables.find(reading.table());
       Layout.Row row;
       try {
         row = layout == null ? null : layout.place(reading);
       } catch (SqlException e) {
-        reject(reading.table(), e.reason());
+        reject(reading.table(), position, e.reason());
         return true;
       }
       if (layout == null || row == null || row.needsChange()) {
         String problem = tables.problem(reading.table());
         if (problem != null) {
-          reject(reading.table(), problem);
+          reject(reading.table(), position, problem);
         }
         return problem != null;
       }
@@ -195,11 +209,13 @@ public final class SeriesWriter {
         if (group != null) {
           insert(group);
         }
-        group = new Group(reading.table(), layout, new BitSet(), new ArrayList<>());
+        group =
+            new Group(reading.table(), layout, new BitSet(), new ArrayList<>(), new ArrayList<>());
         pending.put(reading.table(), group);
       }
       group.columns().or(row.used);
       group.rows().add(row.cells);
+      group.positions().add(position);
       if (row.partial) {
         partial.add(reading);
       }
@@ -243,14 +259,15 @@ public final class SeriesWriter {
           if (!Errors.isAboutData(e)) {
             throw e;
           }
-          reject(group.table(), e.reason());
-          next += (int) (written - before) + 1;
+          next += (int) (written - before);
+          reject(group.table(), group.positions().get(next++), e.reason());
         }
         before = written;
       }
     }
 
-    private void reject(String table, String problem) {
+    private void reject(String table, int position, String problem) {
+      rejectedAt.set(position);
       rejected++;
       reason = requireNonNullElse(reason, describe(table, problem));
     }

@@ -87,7 +87,7 @@ final class Batches {
   /// Inserts rows while they fit the plan of the first, and returns the position after the last.
   private int insert(StatementContext context, int from) {
     failure = null;
-    Prepared plan = command.plan(context, functions, rows.get(from));
+    Prepared plan = command.plan(context, functions, from == 0 ? firstValues() : rows.get(from));
     session.commands.offer(command);
     command.hasRun = true;
     Privileges.check(context, plan);
@@ -104,6 +104,18 @@ final class Batches {
       next++;
     }
     return next;
+  }
+
+  /// Returns each parameter's first value that is not null. A plan for these also fits sparse rows,
+  /// each of which would otherwise need a new one.
+  private Object[] firstValues() {
+    Object[] values = rows.getFirst().clone();
+    for (int i = 0; i < values.length; i++) {
+      for (int row = 1; values[i] == null && row < rows.size(); row++) {
+        values[i] = rows.get(row).length == values.length ? rows.get(row)[i] : values[i];
+      }
+    }
+    return values;
   }
 
   /// Inserts rows in chunks while they fit and succeed, and returns the position after the last.

@@ -168,4 +168,30 @@ class SeriesWriterTest {
         "[[120]]",
         rows("SELECT count(*) FROM t WHERE num_nonnulls(" + String.join(",", names) + ") = 2"));
   }
+
+  @Test
+  void a_batch_changes_each_table_once_and_as_single_readings_would() {
+    List<Object> values = List.of(1L, 0.5, "x", true, Long.MAX_VALUE);
+    Random random = new Random(1);
+    List<String> changes = new ArrayList<>();
+    writer.onSchemaChange(changes::add);
+    for (int round = 0; round < 5; round++) {
+      List<Reading> single = new ArrayList<>();
+      for (int i = 0; i < 30; i++) {
+        single.add(
+            reading("single" + round, i, "f" + random.nextInt(8), values.get(random.nextInt(5))));
+      }
+      String table = "batch" + round;
+      single.forEach(each -> writer.write(List.of(each)));
+      changes.clear();
+      writer.write(
+          single.stream().map(each -> new Reading(table, each.time(), each.fields())).toList());
+      assertEquals(
+          List.of("CREATE TABLE \"" + table + '"', "ALTER TABLE \"" + table + '"'), changes);
+      assertEquals(columns("single" + round), columns(table));
+      assertEquals(
+          rows("SELECT * FROM single" + round + " ORDER BY ts"),
+          rows("SELECT * FROM " + table + " ORDER BY ts"));
+    }
+  }
 }

@@ -3,19 +3,21 @@ package dev.varve.server.http.influx;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.SeriesWriter;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
 /// Parses `measurement[,tag=value...] field=value[,field=value...] [timestamp]`.
 final class Line {
-  static final int NAME_CHARS_MAX = 255;
-  private static final int NUMBER_CHARS_MAX = 400;
+  static final int NAME_CHARS_MAX = 4096;
+  private static final String NAME_ESCAPES = ",= ";
 
   /// The line is malformed.
   static final class Invalid extends Exception {
@@ -28,55 +30,55 @@ final class Line {
 
   private final byte[] text;
   private final int end;
-  private final String nameEscapes;
   private int position;
 
   /// As in InfluxDB, a backslash is not escaped outside a string, so no name or tag can end in one.
-  /// Some clients write two there, so a line that is valid in that way is read in that way.
   static Reading parse(byte[] text, int start, int end, long unitNanos, ArrivalTimes untimed)
       throws Invalid {
-    for (int i = start + 2; i < end && text[i] != '"'; i++) {
-      if (text[i - 1] == '\\' && text[i - 2] == '\\' && ",= ".indexOf(text[i]) >= 0) {
-        try {
-          return new Line(text, start, end, ",= \\").parse(unitNanos, untimed);
-        } catch (Invalid _) {
-          break;
-        }
-      }
-    }
-    return new Line(text, start, end, ",= ").parse(unitNanos, untimed);
+    return new Line(text, start, end).parse(unitNanos, untimed);
   }
 
-  private Line(byte[] text, int start, int end, String nameEscapes) {
-    this.nameEscapes = nameEscapes;
+  /// Returns whether InfluxDB skips a byte at the start of a line, of its fields and of its time.
+  static boolean isBlank(byte next) {
+    return next == ' ' || next == '\t' || next == 0;
+  }
+
+  private Line(byte[] text, int start, int end) {
     this.text = text;
     position = start;
     int last = end;
-    while (last > start && " \t\r".indexOf(text[last - 1]) >= 0) {
+    while (last > start && (isBlank(text[last - 1]) || text[last - 1] == '\r')) {
       last--;
     }
     this.end = last;
   }
 
   private Reading parse(long unitNanos, ArrivalTimes untimed) throws Invalid {
-    String table = name(", ", "measurement");
+    String table = Origin.LINES.name(name(", ", "measurement"));
     Map<String, Object> fields = new LinkedHashMap<>();
+    int series = table.hashCode();
     while (take(',')) {
       String key = key("tag key");
-      String value = token(", ", nameEscapes);
-      if (value.isEmpty()) {
+      byte[] value = token(", ", NAME_ESCAPES);
+      if (value.length == 0) {
         throw new Invalid("tag " + key + " has no value");
+      } else if (fields.containsKey(key)) {
+        throw new Invalid("the tag " + key + " appears twice");
       }
-      put(fields, key, value);
+      put(fields, key, textOrBytes(value));
+      series += key.hashCode() ^ Arrays.hashCode(value);
     }
-    int series = 31 * table.hashCode() + fields.hashCode();
     Set<String> tags = Set.copyOf(fields.keySet());
     if (!takeSpaces()) {
       throw new Invalid("expected a space and then fields");
     }
     do {
       String key = key("field key");
-      put(fields, key, take('"') ? string() : scalar(key));
+      Object value = take('"') ? string() : scalar(key);
+      // Of repeated fields, the last one counts.
+      Object tag = tags.contains(key) ? fields.get(key) : null;
+      tag = tag instanceof Reading.TagAndField both ? both.tag() : tag;
+      put(fields, key, tag == null ? value : new Reading.TagAndField(tag, value));
     } while (take(','));
     Instant time = takeSpaces() ? time(unitNanos) : untimed.next(series);
     if (position < end) {
@@ -86,9 +88,8 @@ final class Line {
   }
 
   private static void put(Map<String, Object> fields, String key, Object value) throws Invalid {
-    if (fields.put(key, value) != null) {
-      throw new Invalid("the key " + key + " appears twice");
-    } else if (fields.size() >= SeriesWriter.COLUMNS_MAX) {
+    fields.put(key, value);
+    if (fields.size() >= SeriesWriter.COLUMNS_MAX) {
       throw new Invalid("more than " + (SeriesWriter.COLUMNS_MAX - 1) + " tags and fields");
     }
   }
@@ -102,20 +103,31 @@ final class Line {
   }
 
   private String name(String delimiters, String what) throws Invalid {
-    String name = token(delimiters, nameEscapes);
+    byte[] bytes = token(delimiters, NAME_ESCAPES);
+    String name = textOrBytes(bytes) instanceof String valid ? valid : escaped(bytes);
     if (name.isEmpty() || name.length() > NAME_CHARS_MAX) {
       throw new Invalid("a " + what + " must have 1 to " + NAME_CHARS_MAX + " characters");
     }
-    for (int i = 0; i < name.length(); i++) {
-      if (name.charAt(i) < ' ') {
-        throw new Invalid("a " + what + " has a control character");
-      }
-    }
-    return name;
+    return name.replace("\0", "\\x00");
   }
 
-  private String string() throws Invalid {
-    String value = token("\"", "\"\\");
+  /// Spells a name that is not UTF-8 in ASCII.
+  private static String escaped(byte[] bytes) {
+    StringBuilder name = new StringBuilder();
+    for (int i = 0; i < Math.min(bytes.length, NAME_CHARS_MAX + 1); i++) {
+      name.append(bytes[i] < 0 ? "\\x" + HexFormat.of().toHexDigits(bytes[i]) : (char) bytes[i]);
+    }
+    return name.toString();
+  }
+
+  /// InfluxDB stores any bytes, but a text must be UTF-8.
+  private static Object textOrBytes(byte[] bytes) {
+    String text = new String(bytes, UTF_8);
+    return text.indexOf('\uFFFD') < 0 || Arrays.equals(text.getBytes(UTF_8), bytes) ? text : bytes;
+  }
+
+  private Object string() throws Invalid {
+    Object value = textOrBytes(token("\"", "\"\\"));
     if (!take('"')) {
       throw new Invalid("a string has no closing quote");
     }
@@ -123,7 +135,7 @@ final class Line {
   }
 
   /// Reads up to a delimiter. A backslash before any character but those in `escaped` stays.
-  private String token(String delimiters, String escaped) throws Invalid {
+  private byte[] token(String delimiters, String escaped) {
     int start = position;
     int escapes = 0;
     for (; position < end && delimiters.indexOf(text[position]) < 0; position++) {
@@ -137,11 +149,7 @@ final class Line {
       from += escapes > 0 && isEscape(from, escaped) ? 1 : 0;
       bytes[to++] = text[from];
     }
-    String token = new String(bytes, UTF_8);
-    if (token.indexOf('\uFFFD') >= 0 && !Arrays.equals(token.getBytes(UTF_8), bytes)) {
-      throw new Invalid("the text is not UTF-8");
-    }
-    return token;
+    return bytes;
   }
 
   private boolean isEscape(int at, String escaped) {
@@ -153,8 +161,7 @@ final class Line {
     while (position < end && text[position] != ',' && text[position] != ' ') {
       position++;
     }
-    int length = position - start;
-    return new String(text, start, length > NUMBER_CHARS_MAX ? 0 : length, ISO_8859_1);
+    return new String(text, start, position - start, ISO_8859_1);
   }
 
   private Object scalar(String key) throws Invalid {
@@ -215,7 +222,8 @@ final class Line {
 
   private boolean takeSpaces() {
     int start = position;
-    while (position < end && text[position] == ' ') {
+    while (position < end
+        && (position == start ? text[position] == ' ' : isBlank(text[position]))) {
       position++;
     }
     return position > start;

@@ -70,7 +70,7 @@ public final class LineProtocol implements Iterable<Reading> {
     public boolean hasNext() {
       while (next == null && position < text.length) {
         byte first = text[position];
-        if (first == '\n' || first == '\r' || first == ' ' || first == '\t') {
+        if (first == '\n' || first == '\r' || Line.isBlank(first)) {
           lineNumber += first == '\n' ? 1 : 0;
           position++;
         } else if (first == '#') {
@@ -107,8 +107,8 @@ public final class LineProtocol implements Iterable<Reading> {
       boolean afterEquals = false;
       for (; position < text.length && (inString || text[position] != '\n'); position++) {
         byte c = text[position];
-        if (c == '\\' && position + 1 < text.length && text[position + 1] != '\n') {
-          position++;
+        if (c == '\\' && position + 1 < text.length) {
+          lineNumber += text[++position] == '\n' ? 1 : 0;
         } else if (c == '"') {
           inString = !inString && afterEquals;
         }

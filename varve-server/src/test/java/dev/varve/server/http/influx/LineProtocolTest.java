@@ -82,10 +82,9 @@ class LineProtocolTest {
             "m f=1 1.5",
             "m f=1 9300000000",
             "m f=\"a\"b",
-            "m,f=1 f=1",
-            "m f=\"\u00ff\"",
-            "m\u0000 f=1",
-            "m".repeat(256) + " f=1")) {
+            "m,t=1,t=2 f=1",
+            "m,t=C:\\\\ f=1",
+            "m".repeat(4097) + " f=1")) {
       byte[] text = ("ok f=1\n" + line + "\nok f=2\n").getBytes(ISO_8859_1);
       LineProtocol lines = new LineProtocol(text, 1_000_000_000, NOW);
       assertEquals(2, read(lines).size(), line);
@@ -156,12 +155,39 @@ class LineProtocolTest {
 
   @Test
   void a_backslash_in_a_tag_escapes_only_a_delimiter() {
-    Map.of("||host|dir", "||host|dir", "a|| b", "a| b", "C:||", "C:|")
+    Map.of("||host|dir", "||host|dir", "a|| b", "a| b")
         .forEach((sent, stored) -> {
           byte[] line = ("m,t=" + sent + " f=1").replace('|', '\\').getBytes(UTF_8);
           assertEquals(
               stored.replace('|', '\\'),
               read(new LineProtocol(line, 1, NOW)).getFirst().fields().get("t"));
+        });
+  }
+
+  /// InfluxDB 1.6 accepts each of these lines.
+  @Test
+  void unusual_lines_keep_their_names_and_values() {
+    Map.of(
+            "m f=1,f=2",
+            "m {f=2.0}",
+            "m,f=a f=1,f=2",
+            "m {f=TagAndField[tag=a, field=2.0]}",
+            "\0m \tf=1 \0\t5\0\n\0",
+            "m {f=1.0}",
+            "m\tn a\tb=1",
+            "m\tn {a\tb=1.0}",
+            "m\u00ff a\0=1",
+            "m\\xff {a\\x00=1.0}",
+            "m,t=a\\\nb f=1",
+            "m {t=a\\\nb, f=1.0}",
+            "m f=" + "0".repeat(500) + "1",
+            "m {f=1.0}")
+        .forEach((text, expected) -> {
+          LineProtocol lines = new LineProtocol(text.getBytes(ISO_8859_1), 1, NOW);
+          assertEquals(
+              List.of(expected),
+              read(lines).stream().map(each -> each.table() + " " + each.fields()).toList());
+          assertEquals(0, lines.invalid());
         });
   }
 }
