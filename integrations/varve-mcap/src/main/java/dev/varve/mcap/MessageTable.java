@@ -178,9 +178,16 @@ final class MessageTable {
                     list,
                     qualified,
                     Names.quote(time.name()),
-                    device == null ? "" : " AND device = ?",
+                    (device == null ? "" : " AND device = ?") + withoutSamples(),
                     rest),
             values.toArray());
+  }
+
+  /// A row with an empty template has further samples of another row's message.
+  private String withoutSamples() {
+    return channels.values().stream().anyMatch(each -> each.encoding().equals(Channel.SPARKPLUG))
+        ? " AND " + column(Reading.MESSAGE) + " IS DISTINCT FROM ''::bytea"
+        : "";
   }
 
   /// Returns the tick of the first row in a range, or null.

@@ -34,6 +34,7 @@ final class Inbox {
   private boolean urgent;
   private boolean stalled;
   private boolean closed;
+  private boolean lost;
 
   /// A transaction needs about four times a value's size of the store's memory budget.
   Inbox(long heapBytes, long budgetBytes, Supplier<SpillFile> files, Tally tally) {
@@ -62,6 +63,7 @@ final class Inbox {
     awaitSpace(message);
     if (!closed && bytes >= capacity) {
       tally.refused("the store takes no writes, and the queue is full");
+      noteLoss();
       message.release.run();
       return;
     }
@@ -69,14 +71,39 @@ final class Inbox {
       tally.refused("the recorder was stopping");
     } else if (!closed) {
       tally.received(1);
-      boolean wasDue = isDue();
-      messages.add(message);
-      bytes += message.size();
-      urgent |= message.acknowledgement != null;
-      if (!wasDue && isDue()) {
-        notifyAll();
-      }
+      add(message);
     }
+  }
+
+  /// Likewise adds a message that is neither stored nor counted.
+  synchronized void overhear(Message message) throws InterruptedException {
+    while (!closed && !stalled && bytes >= capacity) {
+      wait();
+    }
+    if (closed || bytes >= capacity) {
+      noteLoss();
+      message.release.run();
+    } else {
+      message.overheard = true;
+      add(message);
+    }
+  }
+
+  private synchronized void add(Message message) {
+    boolean wasDue = isDue();
+    message.afterLoss = lost;
+    lost = false;
+    messages.add(message);
+    bytes += message.size();
+    urgent |= message.acknowledgement != null;
+    if (!wasDue && isDue()) {
+      notifyAll();
+    }
+  }
+
+  /// Marks the next message as one before which others may be missing.
+  synchronized void noteLoss() {
+    lost = true;
   }
 
   private synchronized void awaitSpace(Message message) throws InterruptedException {

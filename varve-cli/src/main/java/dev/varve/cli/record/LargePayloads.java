@@ -2,7 +2,6 @@ package dev.varve.cli.record;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.Varints;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
@@ -14,8 +13,8 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Takes large payloads out of the stream before the MQTT client reads it, and leaves a token in
-/// their place.
+/// Rewrites each PUBLISH packet before the MQTT client reads it. It gets a [PublishHeader], and a
+/// token in place of a large payload.
 ///
 /// The client would hold several copies of such a payload. If it declared a maximum size instead,
 /// the broker would discard a larger message without telling it, and the loss could not be counted.
@@ -57,8 +56,8 @@ final class LargePayloads {
     /// The bytes of the current packet that have yet to come.
     private int left;
 
-    /// A large packet's first byte and variable header.
-    private byte @Nullable [] header;
+    /// That of the current packet, until it is passed on.
+    private @Nullable PublishHeader header;
 
     private @Nullable Frame payload;
 
@@ -78,20 +77,32 @@ final class LargePayloads {
       if (left == 0 && !start(in)) {
         return;
       }
-      int length = Math.min(properties > 0 ? properties : left, in.readableBytes());
+      int skipped = Math.min(properties, in.readableBytes());
+      in.skipBytes(skipped);
+      properties -= skipped;
+      left -= skipped;
       Frame large = payload;
+      if (large == null && header != null) {
+        out.add(header.write(context.alloc().buffer(), left - properties));
+        header = null;
+      }
+      int length = Math.min(left, in.readableBytes());
       if (large == null) {
         out.add(in.readRetainedSlice(length));
-      } else if (properties > 0) {
-        in.skipBytes(length);
-        properties -= length;
       } else {
         // A failure ends the connection, and the broker sends the message again.
         large.add(in.readSlice(length).nioBuffer());
       }
       left -= length;
       if (large != null && left == 0) {
-        out.add(replacement(context, requireNonNull(header), large));
+        UUID token = UUID.randomUUID();
+        taken.put(token, large);
+        out.add(
+            requireNonNull(header)
+                .write(context.alloc().buffer(), TOKEN_BYTES)
+                .writeLong(token.getMostSignificantBits())
+                .writeLong(token.getLeastSignificantBits()));
+        header = null;
         payload = null;
       }
     }
@@ -102,37 +113,22 @@ final class LargePayloads {
       int first = packet.readUnsignedByte();
       int size = number(packet);
       int fixed = packet.readerIndex();
-      boolean large = first >> 4 == PUBLISH && size >= BYTES_MIN;
-      if (size < 0 || (large && packet.readableBytes() < BYTES_MIN)) {
+      boolean isPublish = first >> 4 == PUBLISH;
+      if (size < 0 || (isPublish && packet.readableBytes() < Math.min(size, BYTES_MIN))) {
         return false;
       }
-      if (!large) {
+      if (!isPublish) {
         left = fixed + size;
         return true;
       }
-      packet.skipBytes(packet.readUnsignedShort() + ((first & 6) == 0 ? 0 : Short.BYTES));
-      int named = packet.readerIndex() - fixed;
+      packet.writerIndex(fixed + Math.min(size, packet.readableBytes()));
+      header = PublishHeader.read(first, packet, mqtt5);
       int declared = mqtt5 ? number(packet) : 0;
-      // The recorder reads no properties, so a length of 0 takes their place.
-      header = new byte[1 + named + (mqtt5 ? 1 : 0)];
-      header[0] = (byte) first;
-      packet.getBytes(fixed, header, 1, named);
       left = fixed + size - packet.readerIndex();
-      properties = Math.min(declared, left);
+      properties = Math.clamp(declared, 0, left);
       in.skipBytes(packet.readerIndex());
-      payload = inbox.newFrame();
+      payload = size >= BYTES_MIN ? inbox.newFrame() : null;
       return true;
-    }
-
-    private ByteBuf replacement(ChannelHandlerContext context, byte[] start, Frame large) {
-      UUID token = UUID.randomUUID();
-      taken.put(token, large);
-      ByteBuf packet = context.alloc().buffer().writeByte(start[0]);
-      Varints.put(packet::writeByte, start.length - 1 + TOKEN_BYTES);
-      return packet
-          .writeBytes(start, 1, start.length - 1)
-          .writeLong(token.getMostSignificantBits())
-          .writeLong(token.getLeastSignificantBits());
     }
 
     /// Reads a number of up to four bytes, or returns -1 if it is incomplete.

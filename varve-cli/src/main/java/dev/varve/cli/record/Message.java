@@ -22,6 +22,12 @@ final class Message {
   /// Null if the source does not send the message again.
   final @Nullable Runnable acknowledgement;
 
+  /// Whether it is not to be stored, and only tells the state of its sender.
+  boolean overheard;
+
+  /// Whether earlier messages of any topic may have been missed just before it.
+  boolean afterLoss;
+
   Message(
       String topic,
       Instant time,

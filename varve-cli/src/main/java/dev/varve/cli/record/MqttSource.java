@@ -13,12 +13,16 @@ import com.hivemq.client.mqtt.exceptions.ConnectionClosedException;
 import com.hivemq.client.mqtt.exceptions.MqttSessionExpiredException;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3AsyncClient;
 import com.hivemq.client.mqtt.mqtt3.Mqtt3ClientBuilder;
+import com.hivemq.client.mqtt.mqtt3.exceptions.Mqtt3SubAckException;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5ClientBuilder;
 import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5DisconnectException;
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5SubAckException;
+import com.hivemq.client.mqtt.mqtt5.message.connect.connack.Mqtt5ConnAck;
 import com.hivemq.client.mqtt.mqtt5.message.disconnect.Mqtt5DisconnectReasonCode;
 import com.hivemq.client.mqtt.mqtt5.message.subscribe.Mqtt5RetainHandling;
 import dev.varve.kv.Store;
+import dev.varve.mcap.sparkplug.Topic;
 import dev.varve.sql.ingest.Channel;
 import io.reactivex.Flowable;
 import io.reactivex.disposables.Disposable;
@@ -28,16 +32,21 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Subscribes with QoS 1 in a persistent session, so that the broker keeps each message until the
@@ -49,17 +58,19 @@ final class MqttSource implements Source {
 
   private static final long RIVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int KEEP_ALIVE_SECONDS = 30;
+  private static final int REFUSED = -1;
   private static final int DISCONNECT_SECONDS = 3;
   private static final long SESSION_SECONDS = TimeUnit.DAYS.toSeconds(7);
 
   /// The calls that differ between the versions of the protocol.
   ///
   /// @param connect returns whether the broker has kept the session
+  /// @param subscribe returns the QoS that the broker grants
   private record Client(
       Flowable<?> messages,
       Supplier<CompletableFuture<Boolean>> connect,
-      Function<String, CompletableFuture<?>> subscribe,
-      Function<String, CompletableFuture<?>> unsubscribe,
+      BiFunction<String, MqttQos, CompletableFuture<Integer>> subscribe,
+      BiConsumer<String, byte[]> publish,
       Supplier<CompletableFuture<?>> disconnect) {}
 
   private final Subscription subscription;
@@ -69,8 +80,16 @@ final class MqttSource implements Source {
   private final Topics latched;
   private final List<String> filters;
 
-  /// Whether the filters also match topics that were not asked for.
+  /// The other topics of the Sparkplug nodes that the filters select.
+  private final List<String> sparkplug;
+
+  /// Whether the subscriptions also match topics that were not asked for.
   private final boolean widened;
+
+  /// The filters of both kinds that the broker has not refused.
+  private volatile Topics granted;
+
+  private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
   private final Map<MqttQos, Feed> feeds = new EnumMap<>(MqttQos.class);
   private final MqttLoop loop;
@@ -96,7 +115,9 @@ final class MqttSource implements Source {
     topics = new Topics(subscription.topics());
     latched = new Topics(subscription.latched());
     filters = topics.disjoint();
-    widened = !subscription.topics().containsAll(filters);
+    sparkplug = subscription.binary() ? List.of() : SparkplugFilters.missingFrom(filters);
+    widened = !sparkplug.isEmpty() || !subscription.topics().containsAll(filters);
+    granted = new Topics(Stream.concat(filters.stream(), sparkplug.stream()).toList());
     URI address = subscription.address();
     boolean tls = address.getScheme().equals("mqtts");
     MqttClientBuilder builder =
@@ -179,15 +200,34 @@ final class MqttSource implements Source {
                 .sessionExpiryInterval(SESSION_SECONDS)
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .send()
-                .thenApply(reply -> reply.isSessionPresent()),
-        topic ->
+                .thenApply(this::checkSession),
+        (topic, qos) ->
             mqtt.subscribeWith()
                 .topicFilter(topic)
-                .qos(MqttQos.AT_LEAST_ONCE)
+                .qos(qos)
                 .retainHandling(Mqtt5RetainHandling.SEND_IF_SUBSCRIPTION_DOES_NOT_EXIST)
-                .send(),
-        topic -> mqtt.unsubscribeWith().topicFilter(topic).send(),
+                .send()
+                .thenApply(reply -> reply.getReasonCodes().getFirst().getCode()),
+        (topic, payload) -> {
+          var _ = mqtt.publishWith().topic(topic).payload(payload).send();
+        },
         mqtt::disconnect);
+  }
+
+  private boolean checkSession(Mqtt5ConnAck reply) {
+    long seconds = reply.getSessionExpiryInterval().orElse(SESSION_SECONDS);
+    if (seconds < SESSION_SECONDS) {
+      warnOnce(
+          "the broker keeps the session for only %d seconds; messages are lost in a longer outage"
+              .formatted(seconds));
+    }
+    return reply.isSessionPresent();
+  }
+
+  private void warnOnce(String text) {
+    if (warnings.add(text)) {
+      Tally.warn(text);
+    }
   }
 
   private Client version3(Mqtt3ClientBuilder builder) {
@@ -208,8 +248,15 @@ final class MqttSource implements Source {
                 .keepAlive(KEEP_ALIVE_SECONDS)
                 .send()
                 .thenApply(reply -> reply.isSessionPresent()),
-        topic -> mqtt.subscribeWith().topicFilter(topic).qos(MqttQos.AT_LEAST_ONCE).send(),
-        topic -> mqtt.unsubscribeWith().topicFilter(topic).send(),
+        (topic, qos) ->
+            mqtt.subscribeWith()
+                .topicFilter(topic)
+                .qos(qos)
+                .send()
+                .thenApply(reply -> reply.getReturnCodes().getFirst().getCode()),
+        (topic, payload) -> {
+          var _ = mqtt.publishWith().topic(topic).payload(payload).send();
+        },
         mqtt::disconnect);
   }
 
@@ -240,9 +287,13 @@ final class MqttSource implements Source {
       throws IOException {
     String named = topic.toString();
     boolean wanted = !widened || topics.matchesExactly(named);
-    if (!content.fits() || !wanted) {
+    boolean isNode = Topic.parse(named) != null;
+    if (!content.fits() || !(wanted || isNode)) {
       if (wanted) {
         inbox.skip(content.size());
+      }
+      if (isNode) {
+        inbox.noteLoss();
       }
       acknowledgement.run();
       return;
@@ -251,19 +302,24 @@ final class MqttSource implements Source {
         !latched.patterns().isEmpty() && latched.matches(named)
             ? feed(named, qos)
             : feeds.computeIfAbsent(qos, _ -> feed("", qos));
-    boolean once = qos == MqttQos.AT_MOST_ONCE;
+    boolean once = qos == MqttQos.AT_MOST_ONCE || !wanted;
     if (once) {
-      acknowledgement.run(); // This sends nothing, and lets the client forget the message.
+      acknowledgement.run(); // This lets the client forget the message.
     }
+    Message message =
+        new Message(
+            named,
+            Message.now(),
+            content.view(0, content.size()),
+            content.detach(),
+            feed,
+            once ? null : loop.counted(acknowledgement));
     try {
-      inbox.put(
-          new Message(
-              named,
-              Message.now(),
-              content.view(0, content.size()),
-              content.detach(),
-              feed,
-              once ? null : loop.counted(acknowledgement)));
+      if (wanted) {
+        inbox.put(message);
+      } else {
+        inbox.overhear(message);
+      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     }
@@ -274,6 +330,7 @@ final class MqttSource implements Source {
     lost = new CompletableFuture<>();
     long began = System.nanoTime();
     boolean accepted = false;
+    inbox.noteLoss();
     try {
       listen();
       if (!client.connect().get().get()) {
@@ -283,18 +340,7 @@ final class MqttSource implements Source {
         }
       }
       hadSession = true;
-
-      for (String topic : filters) {
-        CompletableFuture<?> subscribed = client.subscribe().apply(topic);
-        // In a persistent session, a subscription would wait for the next connection.
-        CompletableFuture.anyOf(subscribed, lost).get();
-      }
-      // The broker's session may have a subscription for a pattern that another one covers.
-      for (String topic : subscription.topics()) {
-        if (!filters.contains(topic)) {
-          CompletableFuture.anyOf(client.unsubscribe().apply(topic), lost).get();
-        }
-      }
+      subscribeAll();
       accepted = true;
       connected.run();
       lost.get();
@@ -304,6 +350,60 @@ final class MqttSource implements Source {
       noteLoss(accepted ? e.getCause() : null, lasted);
       throw new IOException(e.getCause());
     }
+  }
+
+  /// A filter that the broker refuses does not stop the others.
+  private void subscribeAll() throws ExecutionException, InterruptedException {
+    List<String> taken = new ArrayList<>();
+    List<String> refused = new ArrayList<>();
+    for (String filter : filters) {
+      int qos = subscribe(filter, MqttQos.AT_LEAST_ONCE);
+      (qos == REFUSED ? refused : taken).add(filter);
+      if (qos == 0) {
+        warnOnce(
+            "the broker grants only QoS 0 for "
+                + filter
+                + ", so messages are lost, without a count, while the recorder is down or slow");
+      }
+    }
+    if (taken.isEmpty()) {
+      throw new ExecutionException(new IOException("the broker refuses every subscription"));
+    }
+    refused.forEach(filter ->
+        warnOnce("the broker refuses the subscription " + filter + ", which is not recorded"));
+    for (String filter : sparkplug) {
+      if (subscribe(filter, MqttQos.AT_MOST_ONCE) != REFUSED) {
+        taken.add(filter);
+      }
+    }
+    granted = new Topics(List.copyOf(taken));
+  }
+
+  /// Returns the granted QoS, or [#REFUSED].
+  private int subscribe(String filter, MqttQos qos)
+      throws ExecutionException, InterruptedException {
+    CompletableFuture<Integer> reply = client.subscribe().apply(filter, qos);
+    try {
+      // In a persistent session, a subscription would wait for the next connection.
+      CompletableFuture.anyOf(reply, lost).get();
+      return reply.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Mqtt5SubAckException
+          || e.getCause() instanceof Mqtt3SubAckException) {
+        return REFUSED;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean receives(String filter) {
+    return granted.matchesExactly(filter);
+  }
+
+  @Override
+  public void publish(String topic, byte[] payload) {
+    client.publish().accept(topic, payload);
   }
 
   /// Replaces the listener, while no message can arrive. The client removes it when a session ends,

@@ -6,6 +6,9 @@ import dev.varve.mcap.message.DecodeException;
 import dev.varve.mcap.message.Decoder;
 import dev.varve.mcap.message.Field;
 import dev.varve.mcap.message.JsonDecoder;
+import dev.varve.mcap.sparkplug.EdgeNodes;
+import dev.varve.mcap.sparkplug.Sample;
+import dev.varve.mcap.sparkplug.Topic;
 import dev.varve.sql.ingest.ByteRange;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.Cutter;
@@ -28,9 +31,12 @@ import java.time.format.ResolverStyle;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.TemporalAccessor;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -43,6 +49,10 @@ final class Readings {
   private static final int CACHED_NAMES_MAX = 4096;
   private static final int CACHED_CHARS_MAX = 100;
   private static final int TEXT_BYTES_MAX = 64 << 10;
+
+  /// Marks a row with further samples of a message that another row keeps.
+  private static final byte[] NO_TEMPLATE = {};
+
   private static final long SECONDS_MAX = 100_000_000_000L;
   private static final Pattern NO_TEXT = Pattern.compile("^\\s*+\\{|[\\p{Cc}&&\\S]");
   private static final DateTimeFormatter ISO_TIME =
@@ -55,12 +65,12 @@ final class Readings {
 
   private final @Nullable String timeField;
   private final long rowBytesMax;
-  private final SparkplugNodes sparkplug;
+  private final EdgeNodes sparkplug;
   private final Tally tally;
   private final Map<String, String> names = new HashMap<>();
 
   /// @param rowBytesMax bounds the values of a message that are not bytes, since only those stream
-  Readings(@Nullable String timeField, long rowBytesMax, SparkplugNodes sparkplug, Tally tally) {
+  Readings(@Nullable String timeField, long rowBytesMax, EdgeNodes sparkplug, Tally tally) {
     this.timeField = timeField == null ? null : Origin.RECORDER.name(timeField);
     this.rowBytesMax = rowBytesMax;
     this.sparkplug = sparkplug;
@@ -76,33 +86,108 @@ final class Readings {
         : names.computeIfAbsent(path, Origin.RECORDER::name);
   }
 
-  /// A message that cannot be decoded is kept in the column `raw`.
-  Reading of(String table, Message message) {
+  /// Returns a message's rows, or none if it was only overheard. A message that cannot be decoded
+  /// is kept in the column `raw`.
+  List<Reading> of(String table, Message message) {
+    if (message.afterLoss) {
+      sparkplug.forgetAll();
+    }
+    Decoder decoder = message.feed.decoder();
+    if (decoder == null) {
+      return message.overheard ? List.of() : List.of(whole(table, message, message.feed.channel()));
+    }
+    // No Sparkplug payload starts with a brace, but some devices send JSON under its topics.
+    boolean isObject = message.payload.hasRemaining() && message.payload.get(0) == '{';
+    Topic node = isObject ? null : Topic.parse(message.topic);
+    Channel.Stored channel =
+        node == null ? message.feed.channel() : message.feed.encodedAs(Channel.SPARKPLUG);
+    String problem;
+    try {
+      List<Sample> samples = node == null ? null : sparkplug.accept(node, message.payload.slice());
+      if (message.overheard) {
+        return List.of();
+      }
+      return samples == null
+          ? List.of(single(table, message, decoder))
+          : rows(table, message, channel, samples);
+    } catch (DecodeException e) {
+      problem = e.getMessage();
+    } catch (RuntimeException | StackOverflowError e) {
+      // The source would send the message again after a restart.
+      problem = "its decoder failed with " + e;
+    }
+    if (message.overheard) {
+      return List.of();
+    }
+    tally.undecoded(message.topic + ": " + problem + "; the column raw has the bytes");
+    return List.of(whole(table, message, channel));
+  }
+
+  private static Reading whole(String table, Message message, Channel.Stored channel) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put(Reading.TOPIC, message.topic);
-    Instant time = message.time;
+    Cutter.addWhole(message.payload, channel, fields);
+    return row(table, message, message.time, fields);
+  }
+
+  private static Reading row(
+      String table, Message message, Instant time, Map<String, Object> fields) {
     Decoder decoder = message.feed.decoder();
-    String problem = decoder == null ? null : decode(decoder, message, fields);
-    if (problem != null) {
-      tally.undecoded(message.topic + ": " + problem + "; the column raw has the bytes");
-    }
-    if (decoder == null || problem != null) {
-      Cutter.addWhole(message.payload, message.feed.channel(), fields);
-    } else if (timeField != null) {
-      Instant own = takeTime(timeField, fields);
-      if (own == null) {
-        tally.undecoded(
-            message.topic + ": " + timeField + " is no time, so the arrival time is used");
-      } else {
-        time = own;
-      }
-    }
     if (!time.equals(message.time)
         || time.get(ChronoField.NANO_OF_SECOND) % 1000 != 0
         || (decoder != null && !(decoder instanceof JsonDecoder))) {
       fields.put(Reading.LOG_TIME, ChronoUnit.NANOS.between(Instant.EPOCH, message.time));
     }
     return new Reading(table, time, fields);
+  }
+
+  /// The newest row keeps the payload, because retention deletes it last.
+  private List<Reading> rows(
+      String table, Message message, Channel.Stored channel, List<Sample> samples) {
+    List<Reading> rows = new ArrayList<>();
+    boolean untimed = false;
+    for (Sample sample : samples) {
+      Map<String, Object> fields = new LinkedHashMap<>();
+      fields.put(Reading.TOPIC, message.topic);
+      fields.putAll(sample.values());
+      Instant time = sample.millis() == null ? null : Instant.ofEpochMilli(sample.millis());
+      // The payload's own timestamp is only the time of sending.
+      if (timeField != null && (time == null || path(timeField, fields).startsWith("/"))) {
+        Instant named = takeTime(timeField, fields);
+        time = named != null ? named : time;
+        untimed |= time == null;
+      }
+      fields.put(Reading.MESSAGE, NO_TEMPLATE);
+      rows.add(row(table, message, time == null ? message.time : time, fields));
+    }
+    if (untimed) {
+      countUntimed(message);
+    }
+    Reading newest = rows.stream().max(Comparator.comparing(Reading::time)).orElseThrow();
+    Cutter.addWhole(message.payload, channel, newest.fields());
+    return rows;
+  }
+
+  private void countUntimed(Message message) {
+    tally.undecoded(message.topic + ": " + timeField + " is no time, so the arrival time is used");
+  }
+
+  private Reading single(String table, Message message, Decoder decoder) throws DecodeException {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put(Reading.TOPIC, message.topic);
+    Instant time = message.time;
+    String problem = decode(decoder, message, fields);
+    if (problem != null) {
+      throw new DecodeException(problem);
+    } else if (timeField != null) {
+      Instant own = takeTime(timeField, fields);
+      if (own == null) {
+        countUntimed(message);
+      } else {
+        time = own;
+      }
+    }
+    return row(table, message, time, fields);
   }
 
   /// Adds the fields and the template, or returns why that is impossible.
@@ -133,7 +218,7 @@ final class Readings {
     return "its values exceed " + rowBytesMax + " bytes";
   }
 
-  private static long heldBytes(Object value) {
+  static long heldBytes(Object value) {
     return switch (value) {
       case String text -> text.length();
       case Json json -> json.text().length();
@@ -146,22 +231,19 @@ final class Readings {
   private @Nullable String decodeOther(
       Message message, Map<String, Object> fields, String problem) {
     byte[] payload = StreamedBytes.whole(ByteRange.of(message.payload));
-    Decoder node = sparkplug.decoder(message.topic);
-    String whole = node == null ? new String(payload, UTF_8) : "";
-    if (node == null && !Arrays.equals(whole.getBytes(UTF_8), payload)) {
+    String whole = new String(payload, UTF_8);
+    if (!Arrays.equals(whole.getBytes(UTF_8), payload)) {
       return "the payload is not UTF-8";
     }
     String text = LooseJson.unterminated(whole);
     Channel.Stored channel = message.feed.channel();
     try {
-      (node != null
-              ? node.decode(payload)
-              : Feed.JSON.decode(LooseJson.repair(text).getBytes(UTF_8)))
+      Feed.JSON
+          .decode(LooseJson.repair(text).getBytes(UTF_8))
           .forEach((field, value) -> fields.put(field.path(), value));
-      channel = node != null ? message.feed.encodedAs("sparkplug_b") : channel;
-    } catch (DecodeException e) {
+    } catch (DecodeException _) {
       if (text.isEmpty() || payload.length > TEXT_BYTES_MAX || NO_TEXT.matcher(text).find()) {
-        return node != null ? String.valueOf(e.getMessage()) : problem;
+        return problem;
       }
       fields.put("", text);
       channel = message.feed.encodedAs("text");

@@ -4,9 +4,12 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
+import dev.varve.kv.VarveException;
+import dev.varve.mcap.sparkplug.EdgeNodes;
 import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.ingest.SeriesWriter;
+import dev.varve.sql.ingest.Template;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ToolSession;
@@ -16,9 +19,13 @@ import dev.varve.sql.type.SqlState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +38,7 @@ public final class Recorder implements AutoCloseable {
 
   private static final long RETRY_MILLIS_MIN = 100;
   private static final long RETRY_MILLIS_MAX = 5_000;
-  private static final int MEMORY_ATTEMPTS = 5;
+  private static final int MESSAGE_ATTEMPTS = 5;
   private static final long DISK_CHECK_NANOS = 200_000_000;
   private static final Duration CLOSING = Duration.ofSeconds(5);
 
@@ -56,7 +63,7 @@ public final class Recorder implements AutoCloseable {
   private final Source source;
 
   private final TopicTables tables;
-  private final SparkplugNodes sparkplug;
+  private final EdgeNodes sparkplug;
 
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread receiving = thread("varve-record-receive", this::receive);
@@ -80,7 +87,8 @@ public final class Recorder implements AutoCloseable {
     try {
       session = ToolSession.openLive(database);
       tables = new TopicTables(session, subscription);
-      sparkplug = new SparkplugNodes(tables::lastPayload);
+      sparkplug =
+          new EdgeNodes(inbox.rowBytesMax, Runtime.getRuntime().maxMemory() / 8, this::receives);
       readings = new Readings(subscription.timeField(), inbox.rowBytesMax, sparkplug, tally);
       writer =
           new SeriesWriter(session, Origin.RECORDER, tables.options(), () -> new Cancellation(0));
@@ -97,6 +105,10 @@ public final class Recorder implements AutoCloseable {
       database.close();
       throw e;
     }
+  }
+
+  private boolean receives(String filter) {
+    return source.receives(filter);
   }
 
   private Thread thread(String name, Task task) {
@@ -191,10 +203,12 @@ public final class Recorder implements AutoCloseable {
     long checked = System.nanoTime() - DISK_CHECK_NANOS;
     while (!inbox.isFinished()) {
       List<Message> batch = inbox.take();
-      if (!batch.isEmpty()) {
-        store(batch, batch.stream().map(each -> readings.of(tables.of(each.topic), each)).toList());
-        batch.forEach(each -> each.release.run());
-        sparkplug.trim();
+      decodeAndStore(batch);
+      batch.forEach(each -> each.release.run());
+      for (String node : sparkplug.takeRebirths(System.nanoTime())) {
+        if (subscription.rebirth()) {
+          source.publish(node, EdgeNodes.rebirthCommand(System.currentTimeMillis()));
+        }
       }
       tally.report();
       if (!batch.isEmpty() && System.nanoTime() - checked >= DISK_CHECK_NANOS) {
@@ -207,34 +221,58 @@ public final class Recorder implements AutoCloseable {
     }
   }
 
+  /// A small message can have many rows, so the rows decide the size of a commit.
+  private void decodeAndStore(List<Message> messages) throws InterruptedException {
+    List<Decoded> batch = new ArrayList<>();
+    long bytes = 0;
+    for (Message message : messages) {
+      List<Reading> rows = readings.of(tables.of(message.topic), message);
+      if (!rows.isEmpty()) {
+        batch.add(new Decoded(message, rows));
+        bytes += batch.getLast().bytes();
+      }
+      if (bytes > Runtime.getRuntime().maxMemory() / 16) {
+        store(batch);
+        batch.clear();
+        bytes = 0;
+      }
+    }
+    if (!batch.isEmpty()) {
+      store(batch);
+    }
+  }
+
   /// Retries until the batch is durable, or the recorder closes. MQTT requires acknowledgements in
   /// order, so the messages that can never be stored are acknowledged too.
-  private void store(List<Message> batch, List<Reading> rows) throws InterruptedException {
+  private void store(List<Decoded> batch) throws InterruptedException {
     Retry retry = new Retry();
     for (int attempt = 1; ; attempt++) {
       try {
-        commit(rows);
+        commit(batch);
         break;
-      } catch (SqlException e) {
+      } catch (RuntimeException e) {
+        String reason = e instanceof SqlException error ? error.reason() : e.toString();
         int half = batch.size() / 2;
         if (e.getCause() instanceof StoreFailedException failed) {
           throw failed; // Only reopening the store helps.
-        } else if (e.state() == SqlState.OUT_OF_MEMORY && half > 0) {
-          store(batch.subList(0, half), rows.subList(0, half));
-          store(batch.subList(half, batch.size()), rows.subList(half, batch.size()));
+        } else if (e instanceof VarveException) {
+          throw e;
+        } else if (mayBeCausedByMessage(e) && half > 0) {
+          store(batch.subList(0, half));
+          store(batch.subList(half, batch.size()));
           return;
-        } else if (e.state() == SqlState.OUT_OF_MEMORY && attempt >= MEMORY_ATTEMPTS) {
-          tally.dropped(1, e.reason());
+        } else if (mayBeCausedByMessage(e) && attempt >= MESSAGE_ATTEMPTS) {
+          tally.dropped(1, reason);
           break;
         }
         inbox.stall(true);
         tally.report();
-        if (!retry.after("cannot store messages: " + e.reason())) {
-          long lost = batch.stream().filter(each -> each.acknowledgement == null).count();
+        if (!retry.after("cannot store messages: " + reason)) {
+          long lost = batch.stream().filter(each -> each.message().acknowledgement == null).count();
           // The broker sends the others again.
           tally.received(lost - batch.size());
           if (lost > 0) {
-            tally.dropped(lost, e.reason());
+            tally.dropped(lost, reason);
           }
           return;
         }
@@ -242,23 +280,49 @@ public final class Recorder implements AutoCloseable {
     }
     inbox.stall(false);
     List<Runnable> waiting =
-        batch.stream().map(each -> each.acknowledgement).filter(Objects::nonNull).toList();
+        batch.stream()
+            .map(each -> each.message().acknowledgement)
+            .filter(Objects::nonNull)
+            .toList();
     if (!waiting.isEmpty()) {
       database.store().sync();
       waiting.forEach(Runnable::run);
     }
   }
 
-  private void commit(List<Reading> rows) {
+  /// Such a failure is narrowed down to one message, which must not hold up the others for ever.
+  private static boolean mayBeCausedByMessage(RuntimeException failure) {
+    return !(failure instanceof SqlException error)
+        || error.state() == SqlState.OUT_OF_MEMORY
+        || error.code().matches("2[23]...|54...|XX000|P0...");
+  }
+
+  private void commit(List<Decoded> batch) {
+    List<Reading> rows = batch.stream().flatMap(each -> each.rows().stream()).toList();
     rows.forEach(row -> tables.cap(row.table()));
     SeriesWriter.Outcome outcome = writer.write(rows);
-    tally.stored(outcome.written());
-    outcome
-        .partial()
-        .forEach(
-            row -> tally.undecoded("the table " + row.table() + " is full of columns or schemas"));
-    if (outcome.reason() != null) {
-      tally.dropped(outcome.rejected(), outcome.reason());
+    Set<Reading> partial = Collections.newSetFromMap(new IdentityHashMap<>());
+    partial.addAll(outcome.partial());
+    int position = 0;
+    for (Decoded message : batch) {
+      String problem = null;
+      boolean isKept = true;
+      for (Reading row : message.rows()) {
+        if (writer.wasRejected(position++)) {
+          isKept &= !(row.fields().get(Reading.MESSAGE) instanceof Template);
+          problem = String.valueOf(outcome.reason());
+        } else if (partial.contains(row)) {
+          problem = "the table " + row.table() + " is full of columns or schemas";
+        }
+      }
+      if (!isKept) {
+        tally.dropped(1, String.valueOf(outcome.reason()));
+        continue;
+      }
+      tally.stored(1);
+      if (problem != null) {
+        tally.undecoded(problem);
+      }
     }
   }
 

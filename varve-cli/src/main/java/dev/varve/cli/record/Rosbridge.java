@@ -6,8 +6,10 @@ import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -34,6 +36,8 @@ final class Rosbridge implements Bridge {
   /// A server without `rosapi` may never answer, and each call occupies one of its threads.
   private static final int UNANSWERED_TICKS = 30;
 
+  private static final int RETRY_TICKS_MAX = 8;
+
   private final Topics topics;
   private final Sender sender;
   private final Inbox inbox;
@@ -44,7 +48,15 @@ final class Rosbridge implements Bridge {
   /// The topics that were subscribed to with their type, or have had a message.
   private final Map<String, Feed> active = new HashMap<>();
 
+  /// The topics that were subscribed to without a type, which fails unnoticed if none is known.
+  private final Set<String> tried = new HashSet<>();
+
   private int ticksUntilList;
+
+  /// The first attempt waits for the list of topics, which makes it needless.
+  private int ticksUntilRetry = 1;
+
+  private int retryTicks = 1;
   private boolean warned;
 
   Rosbridge(Subscription subscription, Sender sender, Inbox inbox, Tally tally) {
@@ -56,24 +68,49 @@ final class Rosbridge implements Bridge {
     this.tally = tally;
   }
 
-  /// A subscription fails while the topic's type is unknown. Repeating it has no other effect.
   @Override
   public void tick() throws IOException, InterruptedException {
     fragments.tick();
-    List<String> literals = topics.literals();
-    for (String literal : literals) {
-      String topic = literal.startsWith("/") ? literal : "/" + literal;
-      if (!active.containsKey(topic)) {
-        subscribe(topic, "");
-      }
+    if (ticksUntilRetry-- == 0) {
+      tryUnlisted();
     }
-    if (literals.size() < topics.patterns().size() && ticksUntilList-- == 0) {
+    if ((hasWildcards() || !waiting().isEmpty()) && ticksUntilList-- == 0) {
       ticksUntilList = UNANSWERED_TICKS;
       sender.send(LIST);
     }
   }
 
+  private boolean hasWildcards() {
+    return topics.literals().size() < topics.patterns().size();
+  }
+
+  /// Returns the named topics whose subscription is not certain.
+  private List<String> waiting() {
+    return topics.literals().stream()
+        .map(literal -> literal.startsWith("/") ? literal : "/" + literal)
+        .filter(topic -> !active.containsKey(topic))
+        .distinct()
+        .toList();
+  }
+
+  /// `rosapi` may be missing, or hide a topic. Attempts get rarer, because each one briefly
+  /// interrupts a subscription that works.
+  private void tryUnlisted() throws IOException, InterruptedException {
+    for (String topic : waiting()) {
+      subscribe(topic, "");
+      tried.add(topic);
+    }
+    ticksUntilRetry = retryTicks;
+    retryTicks = Math.min(2 * retryTicks, RETRY_TICKS_MAX);
+  }
+
+  /// For ROS 2, a second subscription to a topic would deliver its next message twice.
   private void subscribe(String topic, String type) throws IOException, InterruptedException {
+    if (tried.remove(topic)) {
+      StringBuilder end = new StringBuilder("{\"op\":\"unsubscribe\",\"id\":\"varve\",\"topic\":");
+      Json.appendQuoted(end, topic);
+      sender.send(end.append('}').toString());
+    }
     StringBuilder out = new StringBuilder("{\"op\":\"subscribe\",\"id\":\"varve\",\"topic\":");
     Json.appendQuoted(out, topic);
     if (!type.isEmpty()) {
@@ -149,7 +186,12 @@ final class Rosbridge implements Bridge {
 
   private void listed(Json response) throws IOException, InterruptedException {
     if (Members.text(response, "result").equals("false")) {
-      warnOnce("wildcards need the node rosapi: " + Members.text(response, "values"));
+      if (hasWildcards()) {
+        warnOnce("wildcards need the node rosapi: " + Members.text(response, "values"));
+      }
+      if (tried.isEmpty()) {
+        tryUnlisted();
+      }
       return;
     }
     ticksUntilList = 0;

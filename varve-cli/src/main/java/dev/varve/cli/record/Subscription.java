@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param address has no user or password
 /// @param maxSize in bytes; 0 for no cap, and null to leave existing tables as they are
+/// @param rebirth whether Sparkplug nodes are asked for missed births
 /// @param sharedSize whether `maxSize` covers all tables together
 public record Subscription(
     URI address,
@@ -26,7 +27,8 @@ public record Subscription(
     boolean sharedSize,
     List<String> latched,
     @Nullable Path certificate,
-    @Nullable Path key) {
+    @Nullable Path key,
+    boolean rebirth) {
   /// Returns whether the source is an MQTT broker rather than a ROS bridge.
   public boolean isMqtt() {
     return address.getScheme().startsWith("mqtt");

@@ -2,16 +2,12 @@ package dev.varve.cli.record;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.varve.cli.upgrade.ImportedTopics;
 import dev.varve.kv.ByteSize;
-import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.RecordedField;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.ingest.Origin;
-import dev.varve.sql.ingest.Reading;
 import dev.varve.sql.session.Session;
-import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.type.Names;
-import dev.varve.sql.type.SqlException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -66,16 +62,8 @@ final class TopicTables {
         : topic.length() > 1000 ? choose(topic) : names.computeIfAbsent(topic, this::choose);
   }
 
-  /// A row table of imported messages takes only those of files.
   private String choose(String topic) {
-    String name = Origin.RECORDER.name(topic);
-    Table table = session.schema().findTable(name);
-    return table != null
-            && table.series() == null
-            && table.columnIndex("file_id") >= 0
-            && table.columnIndex("channel_id") >= 0
-        ? name + "_live"
-        : name;
+    return ImportedTopics.tableForRecording(session.schema(), Origin.RECORDER.name(topic));
   }
 
   /// Gives the cap to all tables that share it, including those whose topics are silent now.
@@ -107,36 +95,5 @@ final class TopicTables {
       session.execute("ALTER TABLE " + Names.quote(name) + " SET (" + options() + ")").close();
     }
     capped.add(name);
-  }
-
-  /// Returns the last payload of a topic that was stored as bytes, or null.
-  byte @Nullable [] lastPayload(String topic) {
-    Table table = session.schema().findTable(of(topic));
-    if (table == null || table.series() == null) {
-      return null;
-    }
-    String query =
-        "SELECT %s FROM %s WHERE %s = ? ORDER BY %s DESC LIMIT 1"
-            .formatted(
-                column(table, Reading.RAW),
-                Names.quote(table.name()),
-                column(table, Reading.TOPIC),
-                Names.quote(table.columns().get(table.timeColumn()).name()));
-    try (SqlResult rows = session.execute(query, topic)) {
-      @Nullable Object[] row = rows.next();
-      return row != null && row[0] instanceof byte[] payload ? payload : null;
-    } catch (SqlException _) {
-      return null; // The table has no such columns yet.
-    }
-  }
-
-  private static String column(Table table, String path) {
-    for (Column column : table.columns()) {
-      RecordedField field = RecordedField.of(table, column);
-      if (field != null && field.path().equals(path)) {
-        return Names.quote(column.name());
-      }
-    }
-    return path;
   }
 }

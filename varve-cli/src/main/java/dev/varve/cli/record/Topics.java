@@ -23,11 +23,9 @@ record Topics(List<String> patterns) {
   /// Returns whether a pattern matches an MQTT topic.
   boolean matchesExactly(String topic) {
     return patterns.stream()
-        .anyMatch(
-            pattern ->
-                matches(
-                    pattern.replaceFirst("^\\$share/[^/]*/", "").split("/", -1),
-                    topic.split("/", -1)));
+        .anyMatch(pattern ->
+            matches(
+                pattern.replaceFirst("^\\$share/[^/]*/", "").split("/", -1), topic.split("/", -1)));
   }
 
   /// Returns MQTT filters that cover the patterns, and of which no two match the same topic. A
@@ -49,6 +47,12 @@ record Topics(List<String> patterns) {
       filters.add(next);
     }
     return filters;
+  }
+
+  /// Returns whether a pattern and an MQTT filter match a common topic.
+  boolean overlaps(String filter) {
+    return patterns.stream()
+        .anyMatch(pattern -> cover(pattern.replaceFirst("^\\$share/[^/]*/", ""), filter) != null);
   }
 
   /// Returns the narrowest filter that covers two, or null if they do not overlap.

@@ -73,6 +73,11 @@ final class RecordChoice {
   private @Nullable String clientId;
 
   @Option(
+      names = "--no-rebirth",
+      description = "Never publish a request for the births of a Sparkplug node.")
+  private boolean noRebirth;
+
+  @Option(
       names = "--tls-ca",
       paramLabel = "FILE",
       description = "Trust the certificates in this PEM file instead of the JVM's.")
@@ -144,6 +149,11 @@ final class RecordChoice {
       given().clientId = value;
     }
 
+    @Option(names = "--record-no-rebirth", hidden = true)
+    void noRebirth(boolean value) {
+      given().noRebirth = value;
+    }
+
     @Option(names = "--record-tls-ca", hidden = true)
     void trusted(Path value) {
       given().trusted = value;
@@ -190,6 +200,7 @@ final class RecordChoice {
     require(
         mqtt || (version == null && clientId == null && address.getRawUserInfo() == null),
         "a user, %1$smqtt-version and %1$sclient-id apply only to MQTT".formatted(prefix));
+    require(mqtt || !noRebirth, prefix + "no-rebirth applies only to MQTT");
     require(
         clientId == null || clientId.matches("\\P{Cc}{1,1000}"),
         prefix + "client-id needs 1 to 1000 characters");
@@ -236,7 +247,8 @@ final class RecordChoice {
         totalSize != null && !totalSize.equals("none"),
         List.copyOf(latched),
         certificate,
-        key);
+        key,
+        !noRebirth);
   }
 
   /// The errors do not repeat the URL, which can hold a password.

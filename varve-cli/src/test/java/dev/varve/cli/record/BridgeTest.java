@@ -13,6 +13,8 @@ import dev.varve.cli.Transcript;
 import dev.varve.mcap.file.McapReader;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.RecordKind;
+import dev.varve.mcap.sparkplug.EdgeNodes;
+import dev.varve.sql.type.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -286,7 +288,7 @@ final class BridgeTest {
             "['op']");
     Random random = new Random(1);
     Tally tally = new Tally();
-    Readings readings = new Readings("t", 1 << 20, new SparkplugNodes(_ -> null), tally);
+    Readings readings = new Readings("t", 1 << 20, new EdgeNodes(0, 0, _ -> true), tally);
     int decoded = 0;
     for (int round = 0; round < 1000; round++) {
       Inbox inbox = new Inbox(1L << 30, 1L << 30, Assertions::fail, tally);
@@ -306,7 +308,8 @@ final class BridgeTest {
               false,
               List.of(),
               null,
-              null);
+              null,
+              true);
       Bridge bridge =
           random.nextBoolean()
               ? new Foxglove(all, _ -> {}, inbox, tally)
@@ -325,6 +328,51 @@ final class BridgeTest {
       decoded += inbox.take().stream().map(each -> readings.of("t", each)).toList().size();
     }
     assertTrue(decoded > 100 && tally.counts().dropped() > 100 && tally.counts().undecoded() > 100);
+  }
+
+  @Test
+  void rosbridge_never_has_two_subscriptions_to_a_topic() throws Exception {
+    Tally tally = new Tally();
+    Inbox inbox = new Inbox(1L << 30, 1L << 30, Assertions::fail, tally);
+    Subscription named =
+        new Subscription(
+            URI.create("ws://127.0.0.1"),
+            List.of("a", "/a", "/b"),
+            null,
+            null,
+            null,
+            false,
+            null,
+            null,
+            null,
+            true,
+            null,
+            false,
+            List.of(),
+            null,
+            null,
+            true);
+    List<String> requests = new ArrayList<>();
+    Bridge bridge =
+        new Rosbridge(
+            named,
+            text -> {
+              Json request = Json.verbatim(text);
+              requests.add(Members.text(request, "op") + Members.text(request, "topic"));
+            },
+            inbox,
+            tally);
+    bridge.tick();
+    String list =
+        "{'op':'service_response','result':true,'values':{'topics':['/a'],'types':['x']}}";
+    bridge.text(inbox.newFrame().add(ByteBuffer.wrap(list.replace('\'', '"').getBytes(UTF_8))));
+    for (int i = 0; i < 6; i++) {
+      bridge.tick();
+    }
+    requests.removeIf("call_service"::equals);
+    assertEquals(
+        "[subscribe/a, subscribe/b, unsubscribe/b, subscribe/b, unsubscribe/b, subscribe/b]",
+        requests.toString());
   }
 
   private static byte[] mutate(byte[] bytes, Random random) {

@@ -16,12 +16,14 @@ import dev.varve.kv.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -313,15 +315,14 @@ final class MqttTest {
     publish("a/b", MqttQos.AT_LEAST_ONCE, List.of("x".repeat(40 << 20), "y".repeat(2 << 20), "2"));
     await(() -> query("SELECT sum(value) FROM t").equals("2"));
     assertEquals("2," + (2 << 20), query("SELECT count(*), max(length(raw)) FROM t"));
-    await(
-        () -> {
-          try (InputStream in =
-              URI.create("http://127.0.0.1:" + httpPort + "/metrics").toURL().openStream()) {
-            String metrics = new String(in.readAllBytes(), UTF_8);
-            return Stream.of("received_total 3", "stored_total 2", "dropped_total 1")
-                .allMatch(each -> metrics.contains("varve_messages_" + each));
-          }
-        });
+    await(() -> {
+      try (InputStream in =
+          URI.create("http://127.0.0.1:" + httpPort + "/metrics").toURL().openStream()) {
+        String metrics = new String(in.readAllBytes(), UTF_8);
+        return Stream.of("received_total 3", "stored_total 2", "dropped_total 1")
+            .allMatch(each -> metrics.contains("varve_messages_" + each));
+      }
+    });
   }
 
   @Test
@@ -339,11 +340,89 @@ final class MqttTest {
             "robot",
             "serve --port %d --http-port off --record mqtt://127.0.0.1:%d --record-topic r/#"
                 + " --record-table t"));
-    await(
-        () ->
-            logged("broker.log", "SUBACK to varve") > logged("broker.log", "SUBACK to " + shared));
+    await(() ->
+        logged("broker.log", "SUBACK to varve") > logged("broker.log", "SUBACK to " + shared));
     assertEquals(1, logged("varve.log", "starting a new session"));
     publishNumbers(0, 100);
     await(() -> query("SELECT count(DISTINCT n) FROM t").equals("100"));
+  }
+
+  /// Publishes with QoS 1 and MQTT 5, without the checks of a client library.
+  private void publishRaw(String topic, String propertiesHex, String payloadHex)
+      throws IOException {
+    String body =
+        "%04x%s0001%02x%s%s"
+            .formatted(
+                topic.length(),
+                HexFormat.of().formatHex(topic.getBytes(UTF_8)),
+                propertiesHex.length() / 2,
+                propertiesHex,
+                payloadHex);
+    try (Socket socket = new Socket("127.0.0.1", brokerPort)) {
+      InputStream in = socket.getInputStream();
+      for (String packet :
+          List.of(
+              "100e00044d5154540502000000000170", "32%02x".formatted(body.length() / 2) + body)) {
+        socket.getOutputStream().write(HexFormat.of().parseHex(packet));
+        var _ = in.readNBytes(in.readNBytes(2)[1]);
+      }
+    }
+  }
+
+  private Process serve(String options) throws Exception {
+    long before = logged("varve.log", "recording from");
+    Process recorder =
+        startVarve(
+            arguments(
+                "robot",
+                "serve --port %d --http-port off --record mqtt://127.0.0.1:%d " + options));
+    await(() -> logged("varve.log", "recording from") > before);
+    return recorder;
+  }
+
+  @Test
+  void properties_that_the_client_rejects_do_not_end_the_connection() throws Exception {
+    startBroker();
+    serve("--record-topic t");
+    // An empty response topic, and a claim that the payload is UTF-8.
+    publishRaw("t", "080000", "31");
+    publishRaw("t", "0101", "ff");
+    publishRaw("t", "", "32");
+    await(() -> query("SELECT count(*), sum(value) FROM t").equals("3,3"));
+    assertEquals(0, logged("varve.log", "cannot record"));
+  }
+
+  @Test
+  void a_lower_qos_is_reported() throws Exception {
+    startBroker("max_qos 0");
+    serve("--record-topic t");
+    assertEquals(1, logged("varve.log", "grants only QoS 0 for t"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void sparkplug_samples_keep_their_times_and_a_gap_asks_for_a_birth(boolean asks)
+      throws Exception {
+    startBroker();
+    Process recorder =
+        serve(
+            "--record-topic spBv1.0/g/NDATA/n --record-table t"
+                + (asks ? "" : " --record-no-rebirth"));
+    // The Int16 T has the alias 1. It is 5 at 10 ms, and 6 at 20 ms.
+    String samples = "12061001180a5005" + "1206100118145006";
+    publishRaw("spBv1.0/g/NBIRTH/n", "", "12070a015410012002" + "1800");
+    publishRaw("spBv1.0/g/NDATA/n", "", samples + "1801");
+    publishRaw("spBv1.0/g/NDATA/n", "", samples + "1803");
+    await(() -> query("SELECT count(*), count(raw), count(t) FROM t").equals("3,2,2"));
+    assertEquals("6", query("SELECT t FROM t WHERE ts = '1970-01-01 00:00:00.02+00'"));
+    await(() -> !asks || logged("broker.log", "'spBv1.0/g/NCMD/n'") > 0);
+    recorder.destroy();
+    recorder.waitFor();
+    assertEquals(asks ? 1 : 0, logged("broker.log", "'spBv1.0/g/NCMD/n'"));
+    assertEquals(1, logged("varve.log", "2 stored, 1 not fully decoded, 0 dropped"));
+
+    Path bag = directory.resolve("out.mcap");
+    Ran export = Ran.varve("-d", directory.resolve("robot").toString(), "export", bag.toString());
+    assertTrue(export.code() == 0 && export.toString().contains("2 messages"), export::toString);
   }
 }

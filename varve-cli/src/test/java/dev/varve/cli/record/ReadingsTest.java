@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.mcap.sparkplug.EdgeNodes;
 import dev.varve.sql.ingest.Channel;
 import dev.varve.sql.ingest.Origin;
 import dev.varve.sql.ingest.Reading;
@@ -39,8 +40,9 @@ final class ReadingsTest {
   }
 
   private Reading read(String timeField, String json) {
-    return new Readings(timeField, 1 << 20, new SparkplugNodes(_ -> null), tally)
-        .of("t", message(json, null));
+    return new Readings(timeField, 1 << 20, new EdgeNodes(1 << 20, 1 << 20, _ -> true), tally)
+        .of("t", message(json, null))
+        .getFirst();
   }
 
   @Test
@@ -111,14 +113,13 @@ final class ReadingsTest {
     inbox.put(message("dropped", null));
     Thread source =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    inbox.put(message("kept", () -> {}));
-                  } catch (InterruptedException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                inbox.put(message("kept", () -> {}));
+              } catch (InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            });
     while (source.getState() != Thread.State.WAITING) {
       assertTrue(source.isAlive());
       Thread.sleep(1);
@@ -154,32 +155,46 @@ final class ReadingsTest {
   }
 
   @Test
-  void sparkplug_aliases_are_resolved_after_a_restart_and_mutations_throw_nothing() {
+  void a_decoder_that_fails_leaves_the_bytes() {
+    Feed broken =
+        new Feed(
+            FEED.channel(),
+            _ -> {
+              throw new IllegalStateException();
+            });
+    Message message =
+        new Message("t", Instant.EPOCH, ByteBuffer.allocate(1), () -> {}, broken, null);
+    List<Reading> rows =
+        new Readings(null, 9, new EdgeNodes(9, 9, _ -> true), tally).of("t", message);
+    assertArrayEquals(new byte[1], (byte[]) rows.getFirst().fields().get("raw"));
+    assertEquals(1, tally.counts().undecoded());
+  }
+
+  private static Message sparkplug(String type, byte[] payload) {
+    return new Message(
+        "spBv1.0/g/" + type + "/n", Instant.EPOCH, ByteBuffer.wrap(payload), () -> {}, FEED, null);
+  }
+
+  @Test
+  void sparkplug_aliases_are_resolved_until_a_loss_and_mutations_throw_nothing() {
     // The metrics T, an Int16 with the alias 1, and On, a Boolean with the alias 2.
     byte[] birth =
         HexFormat.of()
             .parseHex("0801" + "12090a0154100120025005" + "120a0a024f6e1002200b7001" + "1800");
-    byte[] data =
-        HexFormat.of()
-            .parseHex("0802" + "1206100150feff03" + "120410027000" + "12071003650000c03f" + "1801");
+    byte[] data = HexFormat.of().parseHex("0802" + "1206100150feff03" + "120410027000" + "1801");
     Readings readings =
-        new Readings(
-            "timestamp",
-            1 << 20,
-            new SparkplugNodes(Map.of("spBv1.0/g/DBIRTH/n/d", birth)::get),
-            tally);
-    assertEquals(
-        "/T=-2 /On=false /alias 3=1.5",
-        decoded(
-            readings.of(
-                "t",
-                new Message(
-                    "spBv1.0/g/DDATA/n/d",
-                    Instant.EPOCH,
-                    ByteBuffer.wrap(data),
-                    () -> {},
-                    FEED,
-                    null))));
+        new Readings("timestamp", 1 << 20, new EdgeNodes(1 << 20, 1 << 20, _ -> true), tally);
+    Message overheard = sparkplug("NBIRTH", birth);
+    overheard.overheard = true;
+    assertEquals(List.of(), readings.of("t", overheard));
+    assertEquals("/T=-2 /On=false", decoded(readings.of("t", sparkplug("NDATA", data)).getFirst()));
+    var _ = readings.of("t", overheard);
+    Message late = sparkplug("NDATA", data);
+    late.afterLoss = true;
+    Reading undecoded = readings.of("t", late).getFirst();
+    assertEquals("", decoded(undecoded));
+    assertArrayEquals(data, (byte[]) undecoded.fields().get("raw"));
+    assertEquals(1, tally.counts().undecoded());
     Random random = new Random(1);
     for (int round = 0; round < 3000; round++) {
       byte[] payload =
@@ -199,6 +214,7 @@ final class ReadingsTest {
                       () -> {},
                       FEED,
                       null))
+              .getFirst()
               .fields()
               .containsKey(Reading.MESSAGE));
     }

@@ -1,10 +1,13 @@
 package dev.varve.cli.record;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import com.hivemq.client.mqtt.datatypes.MqttTopic;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
+import dev.varve.kv.Varints;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -98,6 +101,44 @@ final class TransportTest {
             size > 400_000 ? null : ByteBuffer.wrap(payload),
             frame.fits() ? frame.view(0, frame.size()) : null);
       }
+    }
+  }
+
+  @Test
+  void the_other_topics_of_a_sparkplug_node_are_added_without_overlap() {
+    assertEquals(List.of(), SparkplugFilters.missingFrom(List.of("a/b/c/d", "spBv1.0/g/#")));
+    assertEquals(
+        List.of("spBv1.0/g/NDEATH/n", "spBv1.0/g/DBIRTH/n/+", "spBv1.0/g/DDEATH/n/+"),
+        SparkplugFilters.missingFrom(
+            List.of("spBv1.0/g/DDATA/n/d", "spBv1.0/g/NBIRTH/n", "spBv1.0/g/NDATA/n")));
+  }
+
+  @Test
+  void any_topic_and_properties_become_a_packet_that_the_client_accepts() {
+    LargePayloads large =
+        new LargePayloads(true, new Inbox(1 << 30, 1 << 30, store::createSpillFile, new Tally()));
+    EmbeddedChannel channel = new EmbeddedChannel(large.handler());
+    for (int round = 0; round < 500; round++) {
+      byte[] topic = new byte[round == 0 ? 65_535 : random.nextInt(8)];
+      byte[] properties = new byte[random.nextInt(128)];
+      random.nextBytes(topic);
+      random.nextBytes(properties);
+      ByteBuf packet = Unpooled.buffer().writeByte(0x38);
+      Varints.put(packet::writeByte, topic.length + properties.length + 4);
+      packet.writeShort(topic.length).writeBytes(topic);
+      packet.writeByte(properties.length).writeBytes(properties).writeByte(42);
+      while (packet.isReadable()) {
+        channel.writeInbound(packet.readRetainedSlice(1 + random.nextInt(packet.readableBytes())));
+      }
+      ByteBuf passed = Unpooled.buffer();
+      for (ByteBuf part; (part = channel.readInbound()) != null; part.release()) {
+        passed.writeBytes(part);
+      }
+      assertEquals(0x30, passed.readByte());
+      passed.readerIndex(passed.forEachByte(next -> next < 0) + 1);
+      String name = passed.readCharSequence(passed.readUnsignedShort(), UTF_8).toString();
+      assertEquals(name, MqttTopic.of(name).toString());
+      assertEquals(Unpooled.wrappedBuffer(new byte[] {0, 42}), passed);
     }
   }
 }

@@ -29,6 +29,9 @@ public record Channel(
   /// The key of ROS 2's QoS in the metadata.
   public static final String QOS = "offered_qos_profiles";
 
+  /// The encoding of Sparkplug B messages, each of which can have several rows.
+  public static final String SPARKPLUG = "sparkplug_b";
+
   private static final Pattern TRANSIENT_LOCAL =
       Pattern.compile("durability\"?:\\s*\"?(1|transient_local)\\b");
 

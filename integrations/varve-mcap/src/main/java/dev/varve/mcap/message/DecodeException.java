@@ -4,7 +4,8 @@ package dev.varve.mcap.message;
 public final class DecodeException extends Exception {
   private static final long serialVersionUID = 1;
 
-  DecodeException(String reason) {
+  /// Creates an exception without a stack trace.
+  public DecodeException(String reason) {
     super(reason, null, false, false);
   }
 }
