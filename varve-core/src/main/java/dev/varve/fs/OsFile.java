@@ -242,14 +242,13 @@ final class OsFile implements StoreFile {
       if (mapMode == MapMode.READ_WRITE) {
         main.keepOpen();
       }
-      UninterruptibleIo.run(
-          () -> {
-            FileChannel.MapMode access =
-                mapMode == MapMode.READ_WRITE
-                    ? FileChannel.MapMode.READ_WRITE
-                    : FileChannel.MapMode.READ_ONLY;
-            mapped[0] = file.getChannel().map(access, 0, file.length(), arena);
-          });
+      UninterruptibleIo.run(() -> {
+        FileChannel.MapMode access =
+            mapMode == MapMode.READ_WRITE
+                ? FileChannel.MapMode.READ_WRITE
+                : FileChannel.MapMode.READ_ONLY;
+        mapped[0] = file.getChannel().map(access, 0, file.length(), arena);
+      });
     } catch (Throwable failure) {
       arena.close();
       throw failure;
@@ -257,6 +256,11 @@ final class OsFile implements StoreFile {
       main.lock.unlock();
     }
     return new OsMappedRegion(this, arena, mapped[0], platform);
+  }
+
+  @Override
+  public boolean suitsMappedReads() {
+    return platform != Platform.WINDOWS;
   }
 
   @Override

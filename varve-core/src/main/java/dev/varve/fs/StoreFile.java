@@ -79,6 +79,12 @@ public interface StoreFile extends AutoCloseable {
   /// @throws IOException if an I/O error occurs
   MappedRegion map(MapMode mode) throws IOException;
 
+  /// Returns whether short reads are cheaper from a mapping, which does not keep the file from
+  /// being renamed or deleted.
+  default boolean suitsMappedReads() {
+    return false;
+  }
+
   @Override
   void close() throws IOException;
 }

@@ -348,6 +348,11 @@ public final class MeteredFiles extends ForwardingFileSystem {
     }
 
     @Override
+    public boolean suitsMappedReads() {
+      return file.suitsMappedReads();
+    }
+
+    @Override
     public void close() throws IOException {
       if (!closed.getAndSet(true)) {
         release(usage);

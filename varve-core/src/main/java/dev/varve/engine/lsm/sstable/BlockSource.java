@@ -1,6 +1,7 @@
 package dev.varve.engine.lsm.sstable;
 
 import dev.varve.base.Bytes;
+import dev.varve.base.Clock;
 import dev.varve.cache.ReadBuffers;
 import dev.varve.codec.BlockCodec;
 import dev.varve.codec.BlockCodecs;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// Brings sound blocks of one file from the device.
 ///
@@ -28,11 +30,37 @@ final class BlockSource {
   /** Whether a block was compressed: then most are. Of no matter but for what is done first. */
   private boolean compressed;
 
+  private @Nullable BlockMapping mapping;
+
   BlockSource(Path path, StoreFile file, BlockSeal seal, long fileSize) {
     this.path = path;
     this.file = file;
     this.seal = seal;
     this.fileSize = fileSize;
+  }
+
+  /// Lets single blocks come from a mapping. Called before the source is shared.
+  void allowMapping(Clock clock) {
+    mapping = new BlockMapping(file, clock, this::hasValidChecksum);
+  }
+
+  /// Reads one block to the start of an array, and checks its seal.
+  void readBlock(BlockType type, long offset, byte[] block, int size) throws IOException {
+    BlockMapping mapped = mapping;
+    long began = mapped == null ? 0 : mapped.now();
+    if (mapped != null && mapped.copy(type, offset, block, size)) {
+      checkCodec(offset, block, 0, size);
+    } else {
+      read(offset, block, 0, size);
+      checkSeal(type, offset, block, 0, size);
+    }
+    if (mapped != null) {
+      mapped.noteRead(began);
+    }
+  }
+
+  private boolean hasValidChecksum(BlockType type, long offset, byte[] block, int size) {
+    return Bytes.getInt(block, size - 4) == seal.checksum(block, 0, size - 4, type, offset);
   }
 
   /// Reads `count` bytes of the file from `offset` to `at` in `target`.
@@ -86,8 +114,7 @@ final class BlockSource {
   /** Loads a block of so many bytes by way of an array, which may become the answer if `own`. */
   private byte[] load(BlockType type, long offset, byte[] block, int size, boolean own)
       throws IOException {
-    read(offset, block, 0, size);
-    checkSeal(type, offset, block, 0, size);
+    readBlock(type, offset, block, size);
     byte[] plain;
     if (isPlain(block, 0, size)) {
       plain = own ? block : Arrays.copyOf(block, size);
@@ -111,6 +138,11 @@ final class BlockSource {
           "a block of " + size + " bytes with checksum " + Envelope.hex(computed),
           Envelope.hex(found));
     }
+    checkCodec(offset, array, at, size);
+  }
+
+  private void checkCodec(long offset, byte[] array, int at, int size) {
+    int end = at + size;
     int codec = array[end - BlockSeal.BYTES] & 0xFF;
     BlockCodec known = BlockCodecs.forReading(codec);
     if (known == null) {
@@ -198,6 +230,10 @@ final class BlockSource {
   }
 
   void close() throws IOException {
-    file.close();
+    try (file) {
+      if (mapping != null) {
+        mapping.close();
+      }
+    }
   }
 }

@@ -32,6 +32,14 @@ public record SstableEnvironment(
   private static final long BUFFER_BYTES_MIN = 16 << 10;
   private static final long BUFFER_BYTES_MAX = 256 << 10;
 
+  /// Mapped pages count as resident memory, which a store with less than this must keep low.
+  private static final long MAPPING_BUDGET_MIN = 32 << 20;
+
+  /// Returns whether blocks may be read from mappings.
+  public boolean allowsMappings() {
+    return budget.bytesMax() >= MAPPING_BUDGET_MIN;
+  }
+
   /// How much is read ahead or written at once: less where there is little memory.
   public int bufferBytes() {
     return (int) Math.clamp(budget.bytesMax() >> BUFFER_SHIFT, BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);

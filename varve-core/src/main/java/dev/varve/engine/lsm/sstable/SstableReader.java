@@ -135,6 +135,9 @@ public final class SstableReader {
               file,
               new BlockSeal(footer.seed(), checksum, environment.store().cipher()),
               size);
+      if (file.suitsMappedReads() && environment.allowsMappings()) {
+        source.allowMapping(environment.clock());
+      }
       blocks = new BlockStore(source, environment.cache());
       SstableProperties properties = readProperties(source, footer);
       if (ingestedAt != 0) {

@@ -32,8 +32,7 @@ final class UncachedBlock {
       throws IOException {
     file = 0;
     stored = EntryBlockBuilder.ensure(stored, 0, size);
-    source.read(at, stored, 0, size);
-    source.checkSeal(BlockType.DATA, at, stored, 0, size);
+    source.readBlock(BlockType.DATA, at, stored, size);
     plain = source.isPlain(stored, 0, size);
     length = plain ? size - BlockSeal.BYTES : BlockSource.plainLength(stored, 0, size);
     byte[] payload = plain ? stored : decoded.length < length ? new byte[length] : decoded;
