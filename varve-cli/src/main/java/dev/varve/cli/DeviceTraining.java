@@ -3,7 +3,6 @@ package dev.varve.cli;
 import dev.varve.cli.console.TemporaryDirectory;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
@@ -51,22 +50,26 @@ final class DeviceTraining {
     try (TemporaryDirectory scratch = TemporaryDirectory.make("varve-training")) {
       for (String script : List.of(SCHEMA + ";" + WRITES, QUERIES + ";" + WRITES)) {
         try (TrainingServer server =
-                new TrainingServer(
-                    scratch.path().resolve("store"),
-                    "--pg-port=0",
-                    "--pg-socket-dir=" + scratch.path());
-            Connection connection =
-                DriverManager.getConnection(
-                    "jdbc:postgresql://127.0.0.1:"
-                        + server.port("pgPort")
-                        + "/varve?sslmode=disable",
-                    "default",
-                    server.password);
-            Statement statement = connection.createStatement()) {
-          for (String sql : (script + ";" + QUERIES).split(";", -1)) {
-            statement.execute(sql);
-          }
+            new TrainingServer(
+                scratch.path().resolve("store"),
+                "--pg-port=0",
+                "--pg-socket-dir=" + scratch.path())) {
+          run(server, script);
         }
+      }
+    }
+  }
+
+  /// Runs the statements on a new server.
+  static void runOnce(TrainingServer server) throws IOException, SQLException {
+    run(server, SCHEMA + ";" + WRITES);
+  }
+
+  private static void run(TrainingServer server, String script) throws IOException, SQLException {
+    try (Connection connection = server.connect("");
+        Statement statement = connection.createStatement()) {
+      for (String sql : (script + ";" + QUERIES).split(";", -1)) {
+        statement.execute(sql);
       }
     }
   }

@@ -8,10 +8,18 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +77,27 @@ final class TrainingServer implements AutoCloseable {
       throw new IOException("the server did not start");
     }
     return Integer.parseInt(port.group(1));
+  }
+
+  /// Connects to the PostgreSQL port, with options of pgJDBC's URL.
+  Connection connect(String options) throws IOException, SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + port("pgPort") + "/varve?sslmode=disable&" + options,
+        "default",
+        password);
+  }
+
+  /// Reads a path of the HTTP port to its end.
+  void fetch(String path) throws IOException {
+    URLConnection page =
+        URI.create("http://127.0.0.1:" + port("httpPort") + path)
+            .toURL()
+            .openConnection(Proxy.NO_PROXY);
+    byte[] login = ("default:" + password).getBytes(ISO_8859_1);
+    page.setRequestProperty("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    try (InputStream body = page.getInputStream()) {
+      body.transferTo(OutputStream.nullOutputStream());
+    }
   }
 
   @Override

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ServerTrainingTest {
   @Test
-  @Tag("soak")
+  @Tag("slow")
   void every_request_of_the_training_succeeds() {
     assertDoesNotThrow(() -> ServerTraining.train(1, 1));
   }
