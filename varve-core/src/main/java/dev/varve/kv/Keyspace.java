@@ -138,7 +138,14 @@ public interface Keyspace extends KeyspaceView {
   /// @param randomAccess returns the disjoint ranges that must fit in the cache. Data that is only
   ///   appended and scanned may be left out. It is called on a background thread
   /// @throws UsageException if `lsm` names another engine
-  default void moveWhenOutgrown(KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {}
+  default void moveWhenOutgrown(KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {
+    moveWhenOutgrown(lsm, randomAccess, KeyRange.all());
+  }
+
+  /// Likewise, if only the long values of one range should cause a move by their number. Each value
+  /// above the blob threshold takes memory in a B+Tree, even when it is not cached.
+  default void moveWhenOutgrown(
+      KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess, KeyRange longValues) {}
 
   /// Returns the move that is running or waiting.
   default Optional<EngineMove> engineMove() {

@@ -310,9 +310,10 @@ final class StoreKeyspace extends EngineView implements Keyspace {
   }
 
   @Override
-  public void moveWhenOutgrown(KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {
+  public void moveWhenOutgrown(
+      KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess, KeyRange longValues) {
     requireReadable();
-    store.moves().request(keyspace(), lsm, randomAccess);
+    store.moves().request(keyspace(), lsm, randomAccess, longValues);
   }
 
   @Override

@@ -58,7 +58,10 @@ public final class EngineMoves {
 
   /// See [dev.varve.kv.Keyspace#moveWhenOutgrown].
   public void request(
-      KeyspaceState keyspace, KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {
+      KeyspaceState keyspace,
+      KeyspaceOptions lsm,
+      Supplier<List<KeyRange>> randomAccess,
+      KeyRange longValues) {
     if (lsm.engine() != EngineKind.LSM) {
       throw new UsageException("a keyspace can move only to LSM by itself, not to " + lsm.engine());
     }
@@ -66,7 +69,7 @@ public final class EngineMoves {
         && store.options().engineMoves()
         && !store.isReadOnly()
         && !store.isEphemeral()) {
-      Move move = new Move(keyspace, lsm, randomAccess);
+      Move move = new Move(keyspace, lsm, new TreeLimits(randomAccess, longValues));
       if (moves.putIfAbsent(keyspace.id(), move) == null
           && !TreeLimits.isSmall(keyspace, budget())) {
         submit(FIRST_DELAY, move::wake);
@@ -125,15 +128,15 @@ public final class EngineMoves {
   private final class Move {
     private final KeyspaceState keyspace;
     private final KeyspaceOptions lsm;
-    private final Supplier<List<KeyRange>> randomAccess;
+    private final TreeLimits limits;
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private Duration retryDelay = DISK_DELAY;
     private volatile @Nullable EngineMove state;
 
-    Move(KeyspaceState keyspace, KeyspaceOptions lsm, Supplier<List<KeyRange>> randomAccess) {
+    Move(KeyspaceState keyspace, KeyspaceOptions lsm, TreeLimits limits) {
       this.keyspace = keyspace;
       this.lsm = lsm;
-      this.randomAccess = randomAccess;
+      this.limits = limits;
     }
 
     void wake() {
@@ -163,9 +166,7 @@ public final class EngineMoves {
       }
       long _ = store.budget().demand(0);
       String reason =
-          TreeLimits.isSmall(tree, budget())
-              ? null
-              : TreeLimits.exceeded(tree, store.budget(), randomAccess.get());
+          TreeLimits.isSmall(tree, budget()) ? null : limits.exceeded(tree, store.budget());
       if (reason == null) {
         state = null;
         scheduled.set(false);

@@ -32,7 +32,12 @@ public final class DefaultTables {
     if (found.isPresent()) {
       found
           .get()
-          .moveWhenOutgrown(Storage.options(TableEngine.LSM.keyspace()), new RowRanges(store));
+          .moveWhenOutgrown(
+              Storage.options(TableEngine.LSM.keyspace()),
+              new RowRanges(store),
+              KeyRange.of(
+                  RowRanges.start(PieceReference.FIRST_SPACE),
+                  RowRanges.start(PieceReference.END_OF_SPACES)));
     }
   }
 

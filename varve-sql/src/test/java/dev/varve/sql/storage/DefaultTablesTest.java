@@ -103,6 +103,24 @@ final class DefaultTablesTest {
     }
   }
 
+  @Test
+  void many_long_values_cause_a_move_and_a_few_do_not() {
+    String values = "INSERT INTO t SELECT g, repeat('x', 4200) FROM generate_series(%d, %d) g";
+    try (Database database = open(disk, OPTIONS.with("memory", "64MiB"));
+        Session session = database.session()) {
+      run(session, "CREATE TABLE t (id int PRIMARY KEY, body text)");
+      for (int n = 0; n < 7000; n += 200) {
+        if (n == 3600) {
+          assertEquals("btree", run(session, engineOf("t")));
+        }
+        run(session, values.formatted(n, n + 199));
+        database.store().flush();
+      }
+      await(session, engineOf("t"), "lsm");
+      assertEquals("29400000", run(session, "SELECT sum(length(body)) FROM t"));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {TABLE, "CREATE TABLE t (id uuid, n int PRIMARY KEY, body text)"})
   void a_load_ends_in_the_lsm_tree(String table) {

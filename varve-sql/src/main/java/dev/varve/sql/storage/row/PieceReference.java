@@ -15,7 +15,7 @@ public record PieceReference(long id, int length) {
   static final int BYTES = Long.BYTES + Integer.BYTES;
 
   /// The ids of the spaces with pieces are those of their tables' spaces plus this.
-  private static final int FIRST_SPACE = 1 << 30;
+  public static final int FIRST_SPACE = 1 << 30;
 
   /// Higher ids belong to the outboxes of sync.
   private static final int SPACES = 1 << 28;
