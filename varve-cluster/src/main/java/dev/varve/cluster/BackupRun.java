@@ -76,8 +76,7 @@ final class BackupRun {
   }
 
   BackupInfo run(Consumer<Start> afterCut) {
-    series.removeUnfinished();
-    long number = series.newest() + 1;
+    long number = series.removeUnfinished();
     List<Pinned> cut = cut();
     long made = System.currentTimeMillis();
     Map<Integer, Long> indexes = new HashMap<>();

@@ -138,7 +138,7 @@ final class BackupService implements ShardBackups, AutoCloseable {
       if (newest == null || !isRecent.test(newest)) {
         newest = backup(name, false).backup().made();
       }
-      var _ = prune(name, retention);
+      Maintenance.pruneIfAllowed(() -> prune(name, retention));
       return Optional.of(newest);
     } catch (CancellationException e) {
       return Optional.empty(); // The next leader takes the backup.

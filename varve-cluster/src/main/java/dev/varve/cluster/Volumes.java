@@ -5,10 +5,12 @@ import dev.varve.cluster.backup.Manifest;
 import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.backup.Volume;
 import dev.varve.cluster.storage.Member;
+import dev.varve.kv.StoreIoException;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.maintenance.Maintenance;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.util.Comparator;
 import java.util.List;
 
@@ -42,6 +44,8 @@ final class Volumes {
   private static final Jobs.Kind<Publish, Boolean> PUBLISH =
       new Jobs.Kind<>("publish", Publish.class, Boolean.class);
 
+  private static final long DENIED = -1;
+
   private final Jobs jobs;
   private final Status status;
   private final ServerConfig config;
@@ -54,13 +58,25 @@ final class Volumes {
     jobs.serve(READ, (page, _) -> local(page.series).read(page.file, page.offset, PAGE_BYTES));
     jobs.serve(CHECK, (check, _) -> local(check.series).check(check.run));
     jobs.serve(CHECK_LOG, (check, _) -> local(check.series).check(check.log));
-    jobs.serve(DELETE, (delete, _) -> local(delete.series).delete(delete.files));
+    jobs.serve(DELETE, (delete, _) -> deleteIfAllowed(delete));
     jobs.serve(
         PUBLISH,
         (publish, _) -> {
           local(publish.series).publish(publish.file, publish.manifest);
           return true;
         });
+  }
+
+  /// The type of an exception does not reach the caller.
+  private long deleteIfAllowed(Delete delete) {
+    try {
+      return local(delete.series).delete(delete.files);
+    } catch (StoreIoException e) {
+      if (e.getCause() instanceof AccessDeniedException) {
+        return DENIED;
+      }
+      throw e;
+    }
   }
 
   /// Returns this node's directory of a series.
@@ -116,7 +132,13 @@ final class Volumes {
 
     @Override
     public long delete(List<String> files) {
-      return jobs.call(node, DELETE, new Delete(series, files), cancellation);
+      long freed = jobs.call(node, DELETE, new Delete(series, files), cancellation);
+      if (freed == DENIED) {
+        throw new StoreIoException(
+            "cannot delete backups",
+            new AccessDeniedException(series, null, "node " + node.id() + " lacks that right"));
+      }
+      return freed;
     }
 
     void publish(String file, Manifest manifest) {

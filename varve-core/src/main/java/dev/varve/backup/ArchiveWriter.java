@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Extends the archive of a backup: a copy of the log segments that were written after it.
@@ -129,12 +130,26 @@ public final class ArchiveWriter {
           content.archives().contains(number)
               ? resume(directory, number, progress)
               : new ArchiveWriter(directory, directory.read(number), progress);
-      if (writer == null) {
+      if (writer == null || writer.needsArchivedFiles()) {
         return null;
       }
       new BackupPruning(directory).removeUnfinished(content);
       return task.run(writer);
     }
+  }
+
+  /// Returns whether object storage has moved a file that a restore of this archive reads to an
+  /// archive class.
+  private boolean needsArchivedFiles() throws IOException {
+    Set<String> cold = directory.medium().archived();
+    return !cold.isEmpty()
+        && (cold.contains(new BackupFileName.Manifest(last.number()).toString())
+            || Stream.of(last, directory.read(last.number()))
+                .flatMap(manifest -> manifest.files().stream())
+                .flatMap(file -> file.parts().stream())
+                .map(BackupPart::data)
+                .distinct()
+                .anyMatch(data -> cold.contains(data.toString())));
   }
 
   /// Returns a writer for the archive of a backup, or null if that is missing or corrupt.

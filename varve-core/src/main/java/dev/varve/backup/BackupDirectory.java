@@ -4,6 +4,7 @@ import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreId;
+import dev.varve.fs.ColdObjectException;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.ObjectStorage;
@@ -154,6 +155,10 @@ final class BackupDirectory {
       return BackupManifest.decode(path(name), bytes, scope, number);
     } catch (NoSuchFileException e) {
       throw new FormatException(path, "there is no backup " + number + " in " + path);
+    } catch (ColdObjectException e) {
+      // Like a corrupt manifest, it must stop neither new backups nor restores of later ones.
+      throw CorruptionException.ofBackup(
+          path(name), 0, "a readable manifest", "that " + e.getReason());
     }
   }
 

@@ -5,6 +5,7 @@ import dev.varve.fs.PendingFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
 /// The files of one backup directory, on a disk or in object storage.
 interface BackupMedium {
@@ -32,12 +33,22 @@ interface BackupMedium {
   /// Returns the length of a file that was not appended to.
   long size(String name) throws IOException;
 
+  /// Returns whether an existing file can be read without being restored from an archive class.
+  default boolean isReadable(String name) throws IOException {
+    return true;
+  }
+
+  /// Returns the files that are known to be in an archive class.
+  default Set<String> archived() throws IOException {
+    return Set.of();
+  }
+
   Source open(String name) throws IOException;
 
   byte[] read(String name, int bytesMax) throws IOException;
 
   /// Creates a file, whose name is durable after [#sync].
-  PendingFile create(String name) throws IOException;
+  PendingFile create(String name, long bytesMax) throws IOException;
 
   /// Writes a growing file from an offset on. The offset 0 replaces any file of that name.
   PendingFile append(String name, long offset) throws IOException;
@@ -47,6 +58,11 @@ interface BackupMedium {
 
   /// Deletes files, and returns their size.
   long delete(List<String> names) throws IOException;
+
+  /// Deletes files that no manifest names. They may remain if the medium forbids that.
+  default void discard(List<String> names) throws IOException {
+    var _ = delete(names);
+  }
 
   /// Makes the names durable.
   void sync() throws IOException;

@@ -166,8 +166,9 @@ public final class BackupPruning {
   /// @throws IOException when the device refuses
   void removeUnfinished(BackupDirectory.Content content) throws IOException {
     long last = content.backups().isEmpty() ? 0 : content.backups().last();
-    directory.delete(content.data().stream().filter(name -> name.backup() > last));
-    medium.delete(content.temporary());
+    medium.discard(
+        content.data().stream().filter(name -> name.backup() > last).map(Data::toString).toList());
+    medium.discard(content.temporary());
   }
 
   /// Removes a backup that was not finished.
@@ -179,6 +180,6 @@ public final class BackupPruning {
       medium.delete(List.of(manifest));
       medium.sync();
     }
-    directory.delete(written.stream());
+    medium.discard(written.stream().map(Data::toString).toList());
   }
 }

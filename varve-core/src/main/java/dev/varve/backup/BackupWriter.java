@@ -120,7 +120,7 @@ public final class BackupWriter implements AutoCloseable {
       last = directory.read(newest);
       last = own == null || own.number() == newest ? last : directory.read(own.number());
     } catch (CorruptionException damaged) {
-      if (full) {
+      if (full || !directory.medium().isReadable(String.valueOf(damaged.file().getFileName()))) {
         // This one needs nothing of it, and is the way out.
         return;
       }
@@ -219,7 +219,7 @@ public final class BackupWriter implements AutoCloseable {
       for (int length = reader.read(buffer); length > 0; length = reader.read(buffer)) {
         byte[] digest = sha256.of(buffer, length);
         @Nullable BackupPart known = known(old, parts.size(), length, digest);
-        parts.add(known == null ? write(name, length, digest) : known);
+        parts.add(known == null ? write(name, image, length, digest) : known);
         progress.add(length);
       }
       PendingFile open = data;
@@ -276,12 +276,15 @@ public final class BackupWriter implements AutoCloseable {
     return part.offset() + part.length() <= length(part.data());
   }
 
-  /** The length of a file of data, 0 when it is missing. */
+  /** The length of a file of data, 0 when it is missing or cannot be read. */
   private long length(Data name) throws IOException {
     @Nullable Long known = lengths.get(name);
     if (known == null) {
       try {
-        known = directory.medium().size(name.toString());
+        known =
+            directory.medium().isReadable(name.toString())
+                ? directory.medium().size(name.toString())
+                : 0L;
       } catch (NoSuchFileException missing) {
         known = 0L;
       }
@@ -290,10 +293,11 @@ public final class BackupWriter implements AutoCloseable {
     return known;
   }
 
-  private BackupPart write(Data name, int length, byte[] digest) throws IOException {
+  private BackupPart write(Data name, FileImage image, int length, byte[] digest)
+      throws IOException {
     PendingFile target = data;
     if (target == null) {
-      target = directory.medium().create(name.toString());
+      target = directory.medium().create(name.toString(), Envelope.SIZE + image.length());
       data = target;
       written.add(name);
       byte[] head = new byte[Envelope.SIZE];

@@ -99,7 +99,7 @@ record DiskMedium(FileSystem fs, Path path) implements BackupMedium {
   }
 
   @Override
-  public PendingFile create(String name) throws IOException {
+  public PendingFile create(String name, long bytesMax) throws IOException {
     return new Output(fs.create(path.resolve(name)), 0);
   }
 
@@ -109,7 +109,7 @@ record DiskMedium(FileSystem fs, Path path) implements BackupMedium {
       if (exists(name)) {
         fs.delete(path.resolve(name));
       }
-      create(name).close();
+      create(name, 0).close();
       sync();
     }
     return new Output(fs.open(path.resolve(name), OpenMode.READ_WRITE), offset);

@@ -10,6 +10,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 
 /// A backup directory in object storage.
 final class ObjectMedium implements BackupMedium {
@@ -61,6 +62,21 @@ final class ObjectMedium implements BackupMedium {
   }
 
   @Override
+  public boolean isReadable(String name) throws IOException {
+    return storage.isReadable(path.resolve(name));
+  }
+
+  @Override
+  public Set<String> archived() throws IOException {
+    return storage.archived(path);
+  }
+
+  @Override
+  public void discard(List<String> names) {
+    storage.discard(path, names);
+  }
+
+  @Override
   public Source open(String name) throws IOException {
     SeekableByteChannel file = storage.open(path.resolve(name));
     return new Source() {
@@ -83,8 +99,8 @@ final class ObjectMedium implements BackupMedium {
   }
 
   @Override
-  public PendingFile create(String name) {
-    return storage.create(path.resolve(name));
+  public PendingFile create(String name, long bytesMax) {
+    return storage.create(path.resolve(name), bytesMax);
   }
 
   @Override

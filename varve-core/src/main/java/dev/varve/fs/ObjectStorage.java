@@ -5,6 +5,7 @@ import java.nio.channels.SeekableByteChannel;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// A bucket of object storage. The [java.nio.file.FileSystem] of its paths implements this
@@ -45,9 +46,26 @@ public interface ObjectStorage {
   /// @throws IOException if it is missing, or an I/O error occurs
   long size(Path file) throws IOException;
 
+  /// Returns whether a file exists and can be read now, unlike one in an archive storage class.
+  ///
+  /// @throws IOException if an I/O error occurs
+  boolean isReadable(Path file) throws IOException;
+
+  /// Returns the names in a directory whose listing shows an archive storage class.
+  ///
+  /// @throws IOException if an I/O error occurs
+  Set<String> archived(Path directory) throws IOException;
+
+  /// Like [#create(Path, long)], for a file whose size is unknown.
+  default PendingFile create(Path file) {
+    return create(file, 0);
+  }
+
   /// Begins a file, which appears whole at the commit. The commit throws
   /// [java.nio.file.FileAlreadyExistsException] if the name is taken.
-  PendingFile create(Path file);
+  ///
+  /// @param bytesMax a bound on its size, or 0
+  PendingFile create(Path file, long bytesMax);
 
   /// Replaces the bytes of a growing file from `offset` on. The offset 0 creates the file.
   ///
@@ -74,6 +92,10 @@ public interface ObjectStorage {
   ///
   /// @throws IOException if an I/O error occurs
   long delete(Path directory, List<String> names) throws IOException;
+
+  /// Tries to delete files that nothing refers to, and only logs a failure. Credentials for backups
+  /// often lack that right.
+  void discard(Path directory, List<String> names);
 
   /// Locks a directory against other processes and threads. The lock of a holder that loses its
   /// connection expires, and its further changes fail.

@@ -1,7 +1,11 @@
 package dev.varve.s3;
 
+import dev.varve.fs.ColdObjectException;
 import dev.varve.fs.UploadLostException;
+import dev.varve.s3.Conditions.Support;
+import dev.varve.s3.Conditions.Write;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
@@ -14,23 +18,21 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.ResponseInputStream;
-import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
-import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Error;
 
 /// The requests on the objects of one bucket.
 ///
 /// @threads safe
-record Bucket(Requests requests, String name) {
+record Bucket(Requests requests, String name, Conditions conditions) {
   /// The metadata that identifies the write that produced an object.
   static final String WRITE_ID = "varve-write";
 
@@ -40,6 +42,10 @@ record Bucket(Requests requests, String name) {
   /// A whole object.
   @SuppressWarnings("ArrayRecordComponent")
   record Content(String tag, byte[] bytes) {}
+
+  Bucket(Requests requests, String name) {
+    this(requests, name, new Conditions());
+  }
 
   String url(String key) {
     return "s3://" + name + "/" + key;
@@ -60,7 +66,31 @@ record Bucket(Requests requests, String name) {
         key,
         head.contentLength(),
         Objects.requireNonNullElse(head.eTag(), ""),
-        Objects.requireNonNullElse(head.lastModified(), Instant.EPOCH));
+        Objects.requireNonNullElse(head.lastModified(), Instant.EPOCH),
+        Objects.requireNonNullElse(head.storageClassAsString(), ""));
+  }
+
+  /// Returns whether an object can be read without restoring it first. A tier within a class, or a
+  /// class of another service, shows only when one tries.
+  boolean isWarm(Entry object) throws IOException {
+    if (object.isArchived() || object.storageClass().equals("STANDARD") || object.size() == 0) {
+      return !object.isArchived();
+    }
+    try {
+      return send(
+          object.key(),
+          client -> {
+            try (ResponseInputStream<GetObjectResponse> in =
+                client.getObject(to -> to.bucket(name).key(object.key()).range("bytes=0-0"))) {
+              if (in.response().contentRange() == null) {
+                in.abort();
+              }
+              return true;
+            }
+          });
+    } catch (ColdObjectException | NoSuchFileException _) {
+      return false;
+    }
   }
 
   boolean hasAny(String prefix) throws IOException {
@@ -84,15 +114,15 @@ record Bucket(Requests requests, String name) {
     while (true) {
       ListObjectsV2Response page = send(prefix, client -> client.listObjectsV2(request.build()));
       page.contents()
-          .forEach(
-              object ->
-                  entries.put(
-                      object.key().substring(prefix.length()),
-                      new Entry(
-                          object.key(),
-                          object.size(),
-                          Objects.requireNonNullElse(object.eTag(), ""),
-                          object.lastModified())));
+          .forEach(object ->
+              entries.put(
+                  object.key().substring(prefix.length()),
+                  new Entry(
+                      object.key(),
+                      object.size(),
+                      Objects.requireNonNullElse(object.eTag(), ""),
+                      object.lastModified(),
+                      Objects.requireNonNullElse(object.storageClassAsString(), ""))));
       page.commonPrefixes().stream()
           .map(each -> each.prefix().substring(0, each.prefix().length() - 1))
           .forEach(
@@ -122,7 +152,7 @@ record Bucket(Requests requests, String name) {
               throw new FileSystemException(
                   url(key), null, "it has more than " + bytesMax + " bytes");
             }
-            return new Content(in.response().eTag(), bytes);
+            return new Content(Requests.require(in.response().eTag()), bytes);
           }
         });
   }
@@ -132,60 +162,79 @@ record Bucket(Requests requests, String name) {
   /// @throws FileAlreadyExistsException otherwise
   Entry put(String key, Body body, @Nullable String tag, Guard guard) throws IOException {
     String id = UUID.randomUUID().toString();
-    String md5 = body.md5();
+    Write kind = tag == null ? Write.CREATE : Write.REPLACE;
     return write(
         key,
-        id,
         body.size(),
         guard,
-        client ->
-            client
-                .putObject(
-                    to ->
-                        to.bucket(name)
-                            .key(key)
-                            .metadata(Map.of(WRITE_ID, id))
-                            .contentMD5(md5)
-                            .ifMatch(tag)
-                            .ifNoneMatch(tag == null ? "*" : null),
-                    body.content())
-                .eTag());
+        new ConditionalWrite(this, key, id, kind, tag, guard, request(key, body, id, kind)));
   }
 
-  /// Sends a conditional write, which returns the new tag.
-  Entry write(String key, String id, long size, Guard guard, Requests.Attempt<String> write)
+  private ConditionalWrite.Request request(String key, Body body, String id, Write kind)
       throws IOException {
-    AtomicBoolean sent = new AtomicBoolean();
-    String tag;
-    try {
-      tag =
+    String md5 = body.md5();
+    return (client, condition) ->
+        client
+            .putObject(
+                to ->
+                    to.bucket(name)
+                        .key(key)
+                        .metadata(Map.of(WRITE_ID, id))
+                        .contentMD5(md5)
+                        .ifMatch(kind == Write.REPLACE ? condition : null)
+                        .ifNoneMatch(kind == Write.CREATE ? condition : null),
+                body.content())
+            .eTag();
+  }
+
+  /// Writes an object without a condition.
+  void overwrite(String key, Body body) throws IOException {
+    ConditionalWrite.Request request = request(key, body, "0", Write.CREATE);
+    send(key, client -> Requests.require(request.send(client, null)));
+  }
+
+  /// Finds out which conditions the service enforces, with writes to a scratch object that violate
+  /// them.
+  void probe(String key) throws IOException {
+    // A service that rejects a write without reading its body may reset the connection.
+    Body body = new Body();
+    overwrite(key, body);
+    for (Write kind : List.of(Write.CREATE, Write.REPLACE)) {
+      ConditionalWrite.Request request = request(key, body, "0", kind);
+      String condition = kind == Write.CREATE ? "*" : '"' + "0".repeat(32) + '"';
+      conditions.note(
+          kind,
           send(
               key,
               client -> {
-                // The condition would fail after an attempt that succeeded but whose reply was
-                // lost.
-                String done = sent.getAndSet(true) ? tagOfWrite(client, key, id) : null;
-                guard.check();
-                return done != null ? done : write.send(client);
-              });
+                try {
+                  var _ = Requests.require(request.send(client, condition));
+                } catch (AwsServiceException e) {
+                  if (e.statusCode() == 412) {
+                    return Support.ENFORCED;
+                  } else if (!ConditionalWrite.isUnsupported(e)) {
+                    throw e;
+                  }
+                }
+                return Support.MISSING;
+              }));
+    }
+  }
+
+  /// Sends a write until it has succeeded or failed.
+  Entry write(String key, long size, Guard guard, ConditionalWrite write) throws IOException {
+    String tag;
+    try {
+      tag = send(key, write);
     } catch (IOException e) {
       guard.invalidate();
       throw e instanceof NoSuchFileException
           ? new FileAlreadyExistsException(url(key), null, "another writer has removed it")
           : e;
     }
-    Entry entry = new Entry(key, size, tag, Instant.now());
+    Entry entry = new Entry(key, size, tag, Instant.now(), "STANDARD");
     guard.wrote(entry);
     return entry;
-  }
-
-  private @Nullable String tagOfWrite(S3Client client, String key, String id) {
-    try {
-      HeadObjectResponse found = client.headObject(to -> to.bucket(name).key(key));
-      return found.metadata().containsValue(id) ? found.eTag() : null;
-    } catch (NoSuchKeyException _) {
-      return null;
-    }
   }
 
   /// Deletes objects in batches, and returns their size.
@@ -207,11 +256,13 @@ record Bucket(Requests requests, String name) {
                       .deleteObjects(
                           to -> to.bucket(name).delete(all -> all.objects(batch).quiet(true)))
                       .errors();
-              if (!errors.isEmpty()) {
-                throw new FileSystemException(
-                    url(errors.getFirst().key()),
-                    null,
-                    "it cannot be deleted: " + errors.getFirst().message());
+              for (S3Error error : errors) {
+                String problem = "it cannot be deleted: " + error.message();
+                if (Requests.isPassing(String.valueOf(error.code()))) {
+                  throw new IOException(problem);
+                } else if (!"NoSuchKey".equals(error.code())) {
+                  throw new AccessDeniedException(url(error.key()), null, problem);
+                }
               }
               return errors;
             });

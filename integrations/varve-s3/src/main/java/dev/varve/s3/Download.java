@@ -8,10 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.NonWritableChannelException;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.FileSystemException;
 import java.util.NavigableMap;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 
 /// Reads a file with ranged requests, and resumes after a broken connection. The ranges grow while
@@ -65,17 +67,34 @@ final class Download implements SeekableByteChannel {
                         RANGE_BYTES_MIN,
                         RANGE_BYTES_MAX);
                 rangeEnd = Math.min(end, position + rangeBytes);
-                range =
-                    client.getObject(
-                        to ->
-                            to.bucket(bucket.name())
-                                .key(piece.key())
-                                .ifMatch(grows ? null : piece.tag())
-                                .range(
-                                    "bytes=" + (position - start) + "-" + (rangeEnd - start - 1)));
+                range = open(client, piece, position - start, rangeEnd - start, end - start);
               }
               return receive(range, target);
             });
+  }
+
+  /// Compares the tags itself, because services disagree on the form of `If-Match`.
+  private ResponseInputStream<GetObjectResponse> open(
+      S3Client client, Entry piece, long from, long to, long readable) throws IOException {
+    ResponseInputStream<GetObjectResponse> in =
+        client.getObject(get ->
+            get.bucket(bucket.name()).key(piece.key()).range("bytes=" + from + "-" + (to - 1)));
+    try {
+      String tag = in.response().eTag();
+      if (!grows && tag != null && !Conditions.isSame(piece.tag(), tag)) {
+        throw new FileSystemException(
+            bucket.url(piece.key()), null, "another writer has changed it");
+      }
+      // HTTP lets a server ignore the range.
+      if (in.response().sdkHttpResponse().statusCode() == 200) {
+        in.skipNBytes(from);
+        rangeEnd += readable - to;
+      }
+      return in;
+    } catch (IOException | RuntimeException e) {
+      in.abort();
+      throw e;
+    }
   }
 
   private int receive(ResponseInputStream<GetObjectResponse> in, ByteBuffer target)

@@ -5,9 +5,18 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 
 /// One version of an object, or with an empty tag a directory.
-record Entry(String key, long size, String tag, Instant modified) implements BasicFileAttributes {
+///
+/// @param storageClass empty if the service has not named it
+record Entry(String key, long size, String tag, Instant modified, String storageClass)
+    implements BasicFileAttributes {
   static Entry directory(String key) {
-    return new Entry(key, 0, "", Instant.EPOCH);
+    return new Entry(key, 0, "", Instant.EPOCH, "");
+  }
+
+  /// Returns whether its class is one of those that can be read only after a restore, and then only
+  /// for some days.
+  boolean isArchived() {
+    return storageClass.equals("GLACIER") || storageClass.equals("DEEP_ARCHIVE");
   }
 
   @Override

@@ -3,9 +3,11 @@ package dev.varve.s3;
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.PendingFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// name, and the others named by their offsets in a directory of their own. A short last piece is
 /// written again with the new bytes, so the number of objects follows the size and not the age.
 ///
+/// A piece that the credentials may not delete is emptied instead.
+///
 /// @threads safe, with one writer for each file
 final class GrowingFiles {
   private static final int PIECE_BYTES_MIN = 64 << 10;
@@ -29,8 +33,10 @@ final class GrowingFiles {
   ///
   /// @param tag null if it does not exist yet
   /// @param checkedAt when the file was last seen to exist
+  /// @param emptied the tags of later pieces that are empty, by offset
   @SuppressWarnings("ArrayRecordComponent")
-  private record Tail(long start, @Nullable String tag, byte[] bytes, long checkedAt) {}
+  private record Tail(
+      long start, @Nullable String tag, byte[] bytes, long checkedAt, Map<Long, String> emptied) {}
 
   private final Bucket bucket;
   private final LinkedHashMap<String, Tail> tails = new LinkedHashMap<>();
@@ -44,17 +50,22 @@ final class GrowingFiles {
     NavigableMap<Long, Entry> pieces = new TreeMap<>();
     bucket
         .list(key + ObjectStorage.APPENDIX + "/")
-        .forEach(
-            (name, piece) -> {
-              if (name.matches("\\d{16}")) {
-                pieces.put(Long.valueOf(name), piece);
-              }
-            });
+        .forEach((name, piece) -> {
+          if (name.matches("\\d{16}")) {
+            pieces.put(Long.valueOf(name), piece);
+          }
+        });
     return pieces;
   }
 
-  /// Returns all pieces, by offset.
+  /// Returns the pieces that have the file's bytes, by offset.
   NavigableMap<Long, Entry> pieces(String key) throws IOException {
+    NavigableMap<Long, Entry> pieces = allPieces(key);
+    pieces.tailMap(0L, false).values().removeIf(piece -> piece.size() == 0);
+    return pieces;
+  }
+
+  private NavigableMap<Long, Entry> allPieces(String key) throws IOException {
     // The first piece is final once there is a second, so this order never sees a gap.
     NavigableMap<Long, Entry> pieces = appended(key);
     Entry first = bucket.find(key);
@@ -88,7 +99,7 @@ final class GrowingFiles {
       tail =
           bucket.find(key) == null
               ? null
-              : new Tail(tail.start, tail.tag, tail.bytes, System.nanoTime());
+              : new Tail(tail.start, tail.tag, tail.bytes, System.nanoTime(), tail.emptied);
     }
     return new Output(
         key,
@@ -99,21 +110,39 @@ final class GrowingFiles {
   /// Removes what an interrupted writer has left after an offset.
   private Tail cut(String key, long offset, Guard guard) throws IOException {
     NavigableMap<Long, Entry> pieces =
-        offset == 0 && bucket.find(key) == null ? appended(key) : pieces(key);
+        offset == 0 && bucket.find(key) == null ? appended(key) : allPieces(key);
+    Map<Long, String> emptied = new HashMap<>();
+    pieces.forEach((start, piece) -> {
+      if (piece.size() == 0) {
+        emptied.put(start, piece.tag());
+      }
+    });
+    pieces.keySet().removeAll(emptied.keySet());
     Map.Entry<Long, Entry> last = pieces.lowerEntry(offset);
-    if (last != null && last.getKey() + last.getValue().size() < offset) {
+    if ((last == null ? 0 : last.getKey() + last.getValue().size()) < offset) {
       throw new NoSuchFileException(bucket.url(key), null, "it was truncated");
     }
-    bucket.delete(List.copyOf(pieces.tailMap(offset, true).reversed().values()), guard);
+    NavigableMap<Long, Entry> later = pieces.tailMap(offset, true).descendingMap();
+    try {
+      bucket.delete(List.copyOf(later.values()), guard);
+    } catch (AccessDeniedException _) {
+      for (Map.Entry<Long, Entry> each : later.entrySet()) {
+        Entry piece = bucket.find(each.getValue().key());
+        if (piece != null) {
+          emptied.put(each.getKey(), bucket.put(piece.key(), new Body(), piece.tag(), guard).tag());
+        }
+      }
+    }
     if (last == null || last.getValue().size() > PIECE_BYTES_MAX) {
-      return new Tail(offset, null, new byte[0], System.nanoTime());
+      return new Tail(offset, null, new byte[0], System.nanoTime(), emptied);
     }
     Bucket.Content piece = bucket.read(last.getValue().key(), PIECE_BYTES_MAX);
     return new Tail(
         last.getKey(),
         piece.tag(),
         Arrays.copyOf(piece.bytes(), (int) (offset - last.getKey())),
-        System.nanoTime());
+        System.nanoTime(),
+        emptied);
   }
 
   private final class Output extends PendingFile {
@@ -121,6 +150,7 @@ final class GrowingFiles {
     private final Guard guard;
     private final Body body;
     private final long checkedAt;
+    private final Map<Long, String> emptied;
     private long start;
     private @Nullable String tag;
 
@@ -129,6 +159,7 @@ final class GrowingFiles {
       this.guard = guard;
       body = Body.of(tail.bytes);
       checkedAt = tail.checkedAt;
+      emptied = tail.emptied;
       start = tail.start;
       tag = tail.tag;
     }
@@ -150,7 +181,7 @@ final class GrowingFiles {
           start == 0
               ? key
               : String.format(Locale.ROOT, "%s%s/%016d", key, ObjectStorage.APPENDIX, start);
-      tag = bucket.put(piece, body, tag, guard).tag();
+      tag = bucket.put(piece, body, tag != null ? tag : emptied.remove(start), guard).tag();
       if (body.size() >= PIECE_BYTES_MIN) {
         start += body.size();
         tag = null;
@@ -161,7 +192,7 @@ final class GrowingFiles {
     @Override
     public long commit() throws IOException {
       send();
-      remember(key, new Tail(start, tag, body.open().readAllBytes(), checkedAt));
+      remember(key, new Tail(start, tag, body.open().readAllBytes(), checkedAt, emptied));
       return start + body.size();
     }
   }

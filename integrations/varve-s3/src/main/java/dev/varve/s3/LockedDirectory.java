@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /// A directory that this process locks. No other process changes it without the lock, so its
-/// listing and its last manifest are cached, and a round of archiving reads nothing.
+/// listing and the manifests that it last wrote and read are cached, and a round of archiving reads
+/// nothing.
 ///
 /// @threads the holder of the lock
 final class LockedDirectory implements Guard {
@@ -26,6 +27,8 @@ final class LockedDirectory implements Guard {
   private long listedAt;
   private String lastKey = "";
   private Bucket.Content last = new Bucket.Content("", new byte[0]);
+  private String lastReadKey = "";
+  private Bucket.Content lastRead = last;
 
   LockedDirectory(Bucket bucket, String prefix, Duration term) {
     this.bucket = bucket;
@@ -82,9 +85,13 @@ final class LockedDirectory implements Guard {
 
   byte[] read(String key, int bytesMax) throws IOException {
     Entry entry = find(key);
-    return entry != null && key.equals(lastKey) && entry.tag().equals(last.tag())
-        ? last.bytes().clone()
-        : bucket.read(key, bytesMax).bytes();
+    if (entry != null && key.equals(lastKey) && entry.tag().equals(last.tag())) {
+      return last.bytes().clone();
+    } else if (entry == null || !key.equals(lastReadKey) || !entry.tag().equals(lastRead.tag())) {
+      lastRead = bucket.read(key, bytesMax);
+      lastReadKey = key;
+    }
+    return lastRead.bytes().clone();
   }
 
   void replace(String key, byte[] bytes) throws IOException {

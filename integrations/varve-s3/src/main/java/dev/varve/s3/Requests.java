@@ -1,5 +1,6 @@
 package dev.varve.s3;
 
+import dev.varve.fs.ColdObjectException;
 import dev.varve.fs.UploadLostException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import javax.xml.stream.XMLStreamException;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -37,24 +39,51 @@ final class Requests {
           "IncompleteBody",
           "InternalError",
           "ConditionalRequestConflict",
-          "OperationAborted");
+          "OperationAborted",
+          "ServiceUnavailable",
+          "SlowDown");
+
+  /// The credentials file or the instance's role soon has a new token.
+  private static final Set<String> EXPIRED =
+      Set.of("ExpiredToken", "TokenRefreshRequired", "RequestExpired");
 
   /// One attempt. A [FileSystemException] is final, and any other [IOException] is retried.
   interface Attempt<T> {
     T send(S3Client client) throws IOException;
   }
 
+  /// How long an attempt may wait for its next few kilobytes.
+  private static final Duration STALL = Duration.ofSeconds(20);
+
   private final Settings settings;
+  private final Duration stall;
   private @Nullable S3Client client;
   private volatile boolean available;
 
   Requests(Settings settings) {
+    this(settings, STALL);
+  }
+
+  Requests(Settings settings, Duration stall) {
     this.settings = settings;
+    this.stall = stall;
+  }
+
+  /// Returns a member that a reply must have. A reply without it was cut off or holds an error.
+  static String require(@Nullable String member) throws IOException {
+    if (member == null || member.isEmpty()) {
+      throw new IOException("the reply is incomplete");
+    }
+    return member;
+  }
+
+  static boolean isPassing(String code) {
+    return PASSING.contains(code);
   }
 
   private synchronized S3Client client() {
     if (client == null) {
-      client = settings.client();
+      client = settings.client(stall);
     }
     return client;
   }
@@ -72,6 +101,10 @@ final class Requests {
       } catch (AwsServiceException e) {
         problem = requirePassing(url, e);
         patient |= e.isThrottlingException();
+        if (isExpired(e)) {
+          patient = settings.canRenewCredentials();
+          problem += "; the credentials may have expired";
+        }
       } catch (FileSystemException e) {
         throw e;
       } catch (IOException | UncheckedIOException | SdkException e) {
@@ -92,13 +125,31 @@ final class Requests {
   }
 
   private static boolean isOfNetwork(@Nullable Throwable failure) {
-    return failure != null && (failure instanceof IOException || isOfNetwork(failure.getCause()));
+    return failure != null
+        && (failure instanceof IOException
+            || failure instanceof XMLStreamException
+            || isOfNetwork(failure.getCause()));
+  }
+
+  /// The reply to a `HEAD` has no body, so its status 400 is all that tells of an expired token.
+  private static boolean isExpired(AwsServiceException e) {
+    String code = e.awsErrorDetails().errorCode();
+    return code == null ? e.statusCode() == 400 : EXPIRED.contains(code);
   }
 
   /// Describes an error that may pass, and throws for any other.
   private String requirePassing(String url, AwsServiceException e) throws IOException {
     int status = e.statusCode();
     String code = Objects.requireNonNullElse(e.awsErrorDetails().errorCode(), "");
+    // A service that has begun its reply reports an error under the status 200.
+    int meant =
+        switch (code) {
+          case "AccessDenied" -> 403;
+          case "NoSuchUpload" -> 404;
+          case "PreconditionFailed" -> 412;
+          case "EntityTooSmall", "InvalidPart", "InvalidPartOrder" -> 400;
+          default -> status;
+        };
     String problem =
         ("HTTP "
                 + status
@@ -107,14 +158,20 @@ final class Requests {
                 + " "
                 + Objects.requireNonNullElse(e.awsErrorDetails().errorMessage(), ""))
             .strip();
-    if ((status >= 500 && status != 501)
+    if ((meant >= 500 && meant != 501)
+        || meant == 200
+        || meant == 408
+        || isExpired(e)
         || e.isThrottlingException()
         || e.isClockSkewException()
         || PASSING.contains(code)) {
       return problem;
     }
     available = true;
-    throw switch (status) {
+    if (code.equals("InvalidObjectState")) {
+      throw new ColdObjectException(url);
+    }
+    throw switch (meant) {
       case 301 ->
           new FileSystemException(
               url, null, "the bucket is in another region; set AWS_REGION or s3-region");

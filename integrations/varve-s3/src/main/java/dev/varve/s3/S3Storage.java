@@ -7,6 +7,7 @@ import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.PendingFile;
 import java.io.IOException;
 import java.nio.channels.SeekableByteChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -33,10 +34,14 @@ import org.jspecify.annotations.Nullable;
 final class S3Storage extends FileSystem implements ObjectStorage {
   private static final S3Files PROVIDER = new S3Files();
 
+  /// After a refused clean-up, so that each round of archiving does not try and log it again.
+  private static final Duration CLEANING_PAUSE = Duration.ofHours(1);
+
   final Bucket bucket;
   private final Duration term;
   private final GrowingFiles growing;
   private final Map<String, LockedDirectory> directories = new ConcurrentHashMap<>();
+  private volatile @Nullable Long refusedAt;
 
   S3Storage(Bucket bucket, Duration term) {
     this.bucket = bucket;
@@ -63,13 +68,19 @@ final class S3Storage extends FileSystem implements ObjectStorage {
     String prefix = S3Path.of(directory).prefix();
     LockedDirectory locked = locked(prefix);
     return (locked == null ? bucket.list(prefix) : locked.entries())
-        .keySet().stream().filter(name -> !name.endsWith(APPENDIX)).toList();
+        .keySet().stream()
+            .filter(name -> !name.endsWith(APPENDIX) && !name.equals(Lease.CLAIM))
+            .toList();
+  }
+
+  private @Nullable Entry find(Path file) throws IOException {
+    LockedDirectory locked = locked(key(file));
+    return locked == null ? bucket.find(key(file)) : locked.find(key(file));
   }
 
   @Override
   public long size(Path file) throws IOException {
-    LockedDirectory locked = locked(key(file));
-    Entry entry = locked == null ? bucket.find(key(file)) : locked.find(key(file));
+    Entry entry = find(file);
     if (entry == null) {
       throw new NoSuchFileException(file.toString());
     }
@@ -77,8 +88,25 @@ final class S3Storage extends FileSystem implements ObjectStorage {
   }
 
   @Override
-  public PendingFile create(Path file) {
-    return new Upload(bucket, key(file), guard(key(file)));
+  public boolean isReadable(Path file) throws IOException {
+    Entry entry = find(file);
+    return entry != null && bucket.isWarm(entry);
+  }
+
+  @Override
+  public Set<String> archived(Path directory) throws IOException {
+    String prefix = S3Path.of(directory).prefix();
+    LockedDirectory locked = locked(prefix);
+    return (locked == null ? bucket.list(prefix) : locked.entries())
+        .entrySet().stream()
+            .filter(each -> each.getValue().isArchived())
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
+  }
+
+  @Override
+  public PendingFile create(Path file, long bytesMax) {
+    return new Upload(bucket, key(file), bytesMax, guard(key(file)));
   }
 
   @Override
@@ -123,6 +151,23 @@ final class S3Storage extends FileSystem implements ObjectStorage {
     return freed
         + bucket.delete(
             names.stream().map(present::get).filter(Objects::nonNull).toList(), guard(prefix));
+  }
+
+  @Override
+  public void discard(Path directory, List<String> names) {
+    Long refused = refusedAt;
+    if (refused != null && System.nanoTime() - refused < CLEANING_PAUSE.toNanos()) {
+      return;
+    }
+    try {
+      var _ = delete(directory, names);
+    } catch (IOException e) {
+      refusedAt = e instanceof AccessDeniedException ? Long.valueOf(System.nanoTime()) : null;
+      System.getLogger(S3Storage.class.getName())
+          .log(
+              System.Logger.Level.WARNING,
+              "Unused files remain until the backups are pruned: " + e.getMessage());
+    }
   }
 
   @Override

@@ -12,7 +12,9 @@ import java.util.regex.Pattern;
 public final class S3Urls implements ObjectStorage.Provider {
   private static final Pattern URL = Pattern.compile("(?is)s3://([a-z0-9][\\w.-]{0,254})(/.*)?");
   private static final Map<Settings, Requests> CLIENTS = new ConcurrentHashMap<>();
-  private static final Map<Bucket, S3Storage> BUCKETS = new ConcurrentHashMap<>();
+  private static final Map<Address, S3Storage> BUCKETS = new ConcurrentHashMap<>();
+
+  private record Address(Requests requests, String bucket) {}
 
   /// For the service loader.
   public S3Urls() {}
@@ -35,7 +37,8 @@ public final class S3Urls implements ObjectStorage.Provider {
         CLIENTS.computeIfAbsent(Settings.of(settings, System.getenv()), Requests::new);
     return BUCKETS
         .computeIfAbsent(
-            new Bucket(requests, parts.group(1)), bucket -> new S3Storage(bucket, Lease.TERM))
+            new Address(requests, parts.group(1)),
+            each -> new S3Storage(new Bucket(requests, each.bucket), Lease.TERM))
         .getPath("/", Objects.requireNonNullElse(parts.group(2), ""));
   }
 }

@@ -101,18 +101,21 @@ record Settings(
   }
 
   /// The SDK's defaults for the mode, the region and the credentials can query instance metadata.
-  S3Client client() {
+  S3Client client(Duration stall) {
     S3ClientBuilder builder =
         S3Client.builder()
             .defaultsMode(DefaultsMode.STANDARD)
             .region(chooseRegion())
             .credentialsProvider(credentials())
-            .httpClientBuilder(
-                Apache5HttpClient.builder()
-                    .maxConnections(1024)
-                    .connectionTimeout(Duration.ofSeconds(5))
-                    .socketTimeout(Duration.ofSeconds(20))
-                    .expectContinueEnabled(false))
+            .httpClient(
+                new Deadlines(
+                    Apache5HttpClient.builder()
+                        .maxConnections(1024)
+                        .connectionTimeout(Duration.ofSeconds(5))
+                        .socketTimeout(stall)
+                        .expectContinueEnabled(false)
+                        .build(),
+                    stall))
             .overrideConfiguration(options -> options.retryStrategy(AwsRetryStrategy.doNotRetry()))
             // Content-MD5 on a plain body is the checksum that every compatible service knows.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -123,6 +126,11 @@ record Settings(
             ? builder
             : builder.endpointOverride(URI.create(endpoint)).forcePathStyle(true))
         .build();
+  }
+
+  /// Returns whether the source of the credentials can have new ones later.
+  boolean canRenewCredentials() {
+    return keyId.isEmpty();
   }
 
   private Region chooseRegion() {

@@ -13,15 +13,21 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /// Writes a new object, in parts if it is large. Only one part is in memory.
 final class Upload extends PendingFile {
-  /// The smallest part that S3 accepts.
-  private static final int PART_BYTES = 5 << 20;
+  private static final int MEBIBYTE = 1 << 20;
+
+  /// The smallest part that S3 accepts, in MiB.
+  private static final int PART_MIN = 5;
+
+  /// The largest part of a file whose size is unknown, in MiB.
+  private static final int GUESSED_PART_MAX = 28;
 
   private static final int PARTS_MAX = 10_000;
-  private static final int SMALL_BYTES = 1 << 20;
+  private static final long HEAP = Runtime.getRuntime().maxMemory() / MEBIBYTE;
 
-  /// Limits the parts of concurrent uploads to a sixteenth of the heap.
-  private static final Semaphore BUFFERS =
-      new Semaphore(Math.clamp(Runtime.getRuntime().maxMemory() / 16 / PART_BYTES, 1, 64), true);
+  /// Limits the parts of concurrent uploads to a sixteenth of the heap, in MiB.
+  private static final int BUFFERED_MAX = Math.clamp(HEAP / 16, PART_MIN, 1024);
+
+  private static final Semaphore BUFFERS = new Semaphore(BUFFERED_MAX, true);
 
   private final Bucket bucket;
   private final String key;
@@ -29,26 +35,34 @@ final class Upload extends PendingFile {
   private final String id = UUID.randomUUID().toString();
   private final Body body = new Body();
   private final List<CompletedPart> parts = new ArrayList<>();
+
+  /// Some services require all parts but the last to have one size.
+  private final int partMebibytes;
+
   private @Nullable String upload;
   private boolean hasBuffer;
   private long size;
 
-  Upload(Bucket bucket, String key, Guard guard) {
+  /// @param bytesMax a bound on the file's size, or 0 if none is known
+  Upload(Bucket bucket, String key, long bytesMax, Guard guard) {
     this.bucket = bucket;
     this.key = key;
     this.guard = guard;
+    partMebibytes =
+        bytesMax == 0
+            ? Math.clamp(HEAP / 32, PART_MIN, GUESSED_PART_MAX)
+            : Math.clamp(Math.ceilDiv(bytesMax, (long) PARTS_MAX * MEBIBYTE), PART_MIN, 1024);
   }
 
-  /// Parts grow, so that 10,000 of them hold 268 GiB.
   private int partBytes() {
-    return PART_BYTES * (1 + parts.size() / 1000);
+    return partMebibytes * MEBIBYTE;
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     size += length;
-    if (size > SMALL_BYTES && !hasBuffer) {
-      BUFFERS.acquireUninterruptibly();
+    if (size > MEBIBYTE && !hasBuffer) {
+      BUFFERS.acquireUninterruptibly(Math.min(partMebibytes, BUFFERED_MAX));
       hasBuffer = true;
     }
     for (int done = 0; done < length; ) {
@@ -64,37 +78,43 @@ final class Upload extends PendingFile {
   private void sendPart() throws IOException {
     int number = parts.size() + 1;
     if (number > PARTS_MAX) {
-      throw new FileSystemException(bucket.url(key), null, "a file can have at most 268 GiB");
+      throw new FileSystemException(
+          bucket.url(key),
+          null,
+          "it exceeds "
+              + partMebibytes * PARTS_MAX / 1024
+              + " GiB; a larger heap allows up to 273 GiB");
     }
     if (upload == null) {
       upload =
-          bucket
-              .send(
-                  key,
-                  client ->
-                      client.createMultipartUpload(
-                          to ->
+          bucket.send(
+              key,
+              client ->
+                  Requests.require(
+                      client
+                          .createMultipartUpload(to ->
                               to.bucket(bucket.name())
                                   .key(key)
-                                  .metadata(Map.of(Bucket.WRITE_ID, id))))
-              .uploadId();
+                                  .metadata(Map.of(Bucket.WRITE_ID, id)))
+                          .uploadId()));
     }
     guard.check();
     String md5 = body.md5();
     String tag =
-        bucket
-            .send(
-                key,
-                client ->
-                    client.uploadPart(
-                        to ->
-                            to.bucket(bucket.name())
-                                .key(key)
-                                .uploadId(upload)
-                                .partNumber(number)
-                                .contentMD5(md5),
-                        body.content()))
-            .eTag();
+        bucket.send(
+            key,
+            client ->
+                Requests.require(
+                    client
+                        .uploadPart(
+                            to ->
+                                to.bucket(bucket.name())
+                                    .key(key)
+                                    .uploadId(upload)
+                                    .partNumber(number)
+                                    .contentMD5(md5),
+                            body.content())
+                        .eTag()));
     parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
     body.clear();
   }
@@ -107,19 +127,24 @@ final class Upload extends PendingFile {
     sendPart();
     bucket.write(
         key,
-        id,
         size,
         guard,
-        client ->
-            client
-                .completeMultipartUpload(
-                    to ->
+        new ConditionalWrite(
+            bucket,
+            key,
+            id,
+            Conditions.Write.COMPLETE,
+            null,
+            guard,
+            (client, condition) ->
+                client
+                    .completeMultipartUpload(to ->
                         to.bucket(bucket.name())
                             .key(key)
                             .uploadId(upload)
-                            .ifNoneMatch("*")
+                            .ifNoneMatch(condition)
                             .multipartUpload(all -> all.parts(parts)))
-                .eTag());
+                    .eTag()));
     upload = null;
     return size;
   }
@@ -128,7 +153,7 @@ final class Upload extends PendingFile {
   public void close() {
     if (hasBuffer) {
       hasBuffer = false;
-      BUFFERS.release();
+      BUFFERS.release(Math.min(partMebibytes, BUFFERED_MAX));
     }
     try {
       if (upload != null) {

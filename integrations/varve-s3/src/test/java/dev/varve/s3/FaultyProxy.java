@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -40,17 +41,16 @@ public final class FaultyProxy implements AutoCloseable {
   public FaultyProxy(int target) throws IOException {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                while (true) {
-                  Socket client = listener.accept();
-                  Thread.ofPlatform().daemon().start(() -> serve(client, target));
-                }
-              } catch (IOException _) {
-                // Closed.
-              }
-            });
+        .start(() -> {
+          try {
+            while (true) {
+              Socket client = listener.accept();
+              Thread.ofPlatform().daemon().start(() -> serve(client, target));
+            }
+          } catch (IOException _) {
+            // Closed.
+          }
+        });
   }
 
   public int port() {
@@ -85,14 +85,15 @@ public final class FaultyProxy implements AutoCloseable {
         if (fault == Fault.FLIP_BIT && line.startsWith("PUT") && body.length > 0) {
           body[body.length / 2] ^= 1;
         }
-        server
-            .getOutputStream()
-            .write(
-                head.toString()
-                    .replaceAll("(?im)^(connection|expect):.*\r\n", "")
-                    .replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n")
-                    .getBytes(UTF_8));
-        server.getOutputStream().write(body);
+        // In one piece, because MinIO resets the connection if a body follows its rejection.
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
+        request.writeBytes(
+            head.toString()
+                .replaceAll("(?im)^(connection|expect):.*\r\n", "")
+                .replace("\r\n\r\n", "\r\nConnection: close\r\n\r\n")
+                .getBytes(UTF_8));
+        request.writeBytes(body);
+        request.writeTo(server.getOutputStream());
         byte[] reply = server.getInputStream().readAllBytes();
         int headBytes = new String(reply, ISO_8859_1).indexOf("\r\n\r\n") + 4;
         client

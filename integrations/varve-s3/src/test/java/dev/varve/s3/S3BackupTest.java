@@ -46,41 +46,49 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
 
-/// Backups and archives on SeaweedFS, through a proxy that injects faults.
+/// Backups and archives on SeaweedFS and MinIO, through a proxy that injects faults.
 @Tag("acceptance")
 @Timeout(300)
+@ParameterizedClass
+@ValueSource(strings = {"SeaweedFS", "MinIO"})
 final class S3BackupTest {
-  private static SeaweedFs service;
+  private static AutoCloseable service;
+  private static int port;
+  @Parameter String product;
   @TempDir Path root;
   private final String prefix = "a b+ü/" + UUID.randomUUID();
   private FaultyProxy proxy;
   private Path backups;
   private int written;
 
-  @BeforeAll
-  static void start(@TempDir Path directory) throws Exception {
-    service = new SeaweedFs(directory);
+  @BeforeParameterizedClassInvocation
+  static void start(String product, @TempDir Path directory) throws Exception {
+    service = product.equals("MinIO") ? new MinIo(directory) : new SeaweedFs(directory);
+    port = service instanceof MinIo minIo ? minIo.port() : ((SeaweedFs) service).port();
   }
 
-  @AfterAll
-  static void stop() {
+  @AfterParameterizedClassInvocation
+  static void stop() throws Exception {
     service.close();
   }
 
   @BeforeEach
   void connect() throws IOException {
-    proxy = new FaultyProxy(service.port());
+    proxy = new FaultyProxy(port);
     backups = path(proxy.port(), Lease.TERM);
   }
 
@@ -89,8 +97,8 @@ final class S3BackupTest {
     proxy.close();
   }
 
-  private Path path(int port, Duration term) {
-    return new S3Storage(SeaweedFs.bucket(port), term).getPath("/", prefix);
+  private Path path(int target, Duration term) {
+    return new S3Storage(SeaweedFs.bucket(target), term).getPath("/", prefix);
   }
 
   private static byte[] value(int number) {
@@ -128,7 +136,7 @@ final class S3BackupTest {
   }
 
   private int newest() {
-    return restored(path(service.port(), Lease.TERM), new RestorePoint.Newest());
+    return restored(path(port, Lease.TERM), new RestorePoint.Newest());
   }
 
   @Test
@@ -173,24 +181,22 @@ final class S3BackupTest {
   /// Takes a backup without the proxy, and has the service discard its first uploads once they have
   /// a part.
   private void backUpLosingUploads(Store store, int losses) {
-    Bucket bucket = SeaweedFs.bucket(service.port());
+    Bucket bucket = SeaweedFs.bucket(port);
     AtomicInteger left = new AtomicInteger(losses);
     store.backup(
-        path(service.port(), Lease.TERM),
+        path(port, Lease.TERM),
         BackupOptions.defaults(),
         progress -> {
           assertTrue(progress.done() <= progress.total());
           assertDoesNotThrow(() -> {
-            boolean uploading =
-                !bucket
-                    .send(
-                        "",
-                        client ->
-                            client.listMultipartUploads(to -> to.bucket("test").prefix(prefix)))
-                    .uploads()
-                    .isEmpty();
-            if (uploading && left.getAndDecrement() > 0) {
-              bucket.abortAll(prefix + "/");
+            // MinIO lists no uploads for a prefix that is not a whole key.
+            for (MultipartUpload upload :
+                bucket
+                    .send("", client -> client.listMultipartUploads(to -> to.bucket("test")))
+                    .uploads()) {
+              if (upload.key().startsWith(prefix) && left.getAndDecrement() > 0) {
+                bucket.abort(upload.key(), upload.uploadId());
+              }
             }
           });
           outlastReportInterval();
@@ -215,7 +221,7 @@ final class S3BackupTest {
 
   private static List<String> objects(String below) throws IOException {
     List<String> keys = new ArrayList<>();
-    for (Entry entry : SeaweedFs.bucket(service.port()).list(below).values()) {
+    for (Entry entry : SeaweedFs.bucket(port).list(below).values()) {
       keys.addAll(entry.isDirectory() ? objects(entry.key() + "/") : List.of(entry.key()));
     }
     return keys;
@@ -235,8 +241,7 @@ final class S3BackupTest {
       // The cache must notice the work of another process.
       for (int round = 0; round < 4; round++) {
         write(store, 4);
-        store.archiveLog(
-            round % 2 == 0 ? path(service.port(), Lease.TERM) : backups, ProgressListener.NONE);
+        store.archiveLog(round % 2 == 0 ? path(port, Lease.TERM) : backups, ProgressListener.NONE);
       }
     }
     assertEquals(1, Varve.backups(backups).list().size());
@@ -278,10 +283,10 @@ final class S3BackupTest {
   @Test
   void a_holder_that_lost_its_lock_cannot_write() throws Exception {
     Path cutOff = path(proxy.port(), Duration.ofSeconds(3));
-    Path other = path(service.port(), Duration.ofSeconds(3));
+    Path other = path(port, Duration.ofSeconds(3));
     ObjectStorage storage = ObjectStorage.of(cutOff);
     try (DirectoryLock _ = storage.lock(cutOff);
-        PendingFile data = storage.create(cutOff.resolve("data"))) {
+        PendingFile data = storage.create(cutOff.resolve("data"), 6 << 20)) {
       data.write(new byte[(5 << 20) + 1]);
       assertThrows(LockHeldException.class, () -> ObjectStorage.of(other).lock(other));
       proxy.faults = _ -> Fault.LOSE_REQUEST;
@@ -322,7 +327,7 @@ final class S3BackupTest {
 
   @Test
   void listings_are_paged_and_no_file_is_overwritten() throws IOException {
-    Path direct = path(service.port(), Lease.TERM);
+    Path direct = path(port, Lease.TERM);
     ObjectStorage storage = ObjectStorage.of(direct);
     List<String> names = IntStream.range(1000, 2050).mapToObj(Integer::toString).toList();
     for (String name : names) {
@@ -332,7 +337,7 @@ final class S3BackupTest {
       }
     }
     for (int size : List.of(2, 6 << 20)) {
-      try (PendingFile out = storage.create(direct.resolve("1000"))) {
+      try (PendingFile out = storage.create(direct.resolve("1000"), size)) {
         out.write(new byte[size]);
         assertThrows(FileAlreadyExistsException.class, out::commit);
       }
@@ -351,7 +356,7 @@ final class S3BackupTest {
         store.archiveLog(backups, ProgressListener.NONE);
       }
     }
-    Bucket bucket = SeaweedFs.bucket(service.port());
+    Bucket bucket = SeaweedFs.bucket(port);
     assertTrue(objects(prefix + "/").size() > 5);
     for (String key : objects(prefix + "/")) {
       assertFalse(
@@ -375,7 +380,7 @@ final class S3BackupTest {
                   "s3://missing/x",
                   Map.of(
                       "s3-endpoint",
-                      "http://127.0.0.1:" + service.port(),
+                      "http://127.0.0.1:" + port,
                       "s3-credentials-file",
                       file.toString()));
           String message =

@@ -83,6 +83,26 @@ public record Directory(Path path) implements Volume {
     return Files.exists(resolve(file));
   }
 
+  /// Returns whether a file exists, and is not in an archive class of object storage.
+  boolean isReadable(String file) {
+    ObjectStorage storage = ObjectStorage.of(path);
+    try {
+      return storage == null ? has(file) : storage.isReadable(resolve(file));
+    } catch (IOException e) {
+      throw new StoreIoException("cannot read " + resolve(file), e);
+    }
+  }
+
+  /// Deletes a file that nothing refers to, unless object storage forbids that.
+  void discard(String file) {
+    ObjectStorage storage = ObjectStorage.of(path);
+    if (storage == null) {
+      var _ = delete(List.of(file));
+    } else {
+      storage.discard(path, List.of(file));
+    }
+  }
+
   @Override
   public InputStream open(String file) {
     try {

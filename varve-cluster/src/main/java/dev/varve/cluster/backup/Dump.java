@@ -83,7 +83,8 @@ public final class Dump {
   /// changes outweigh the full run.
   private List<Manifest.Run> usable(List<Manifest.Run> runs, String keyId) {
     if (runs.isEmpty()
-        || !runs.stream().allMatch(run -> run.key().equals(keyId) && directory.has(run.file()))
+        || !runs.stream()
+            .allMatch(run -> run.key().equals(keyId) && directory.isReadable(run.file()))
         || runs.stream().mapToLong(Manifest.Run::bytes).sum() > 2 * runs.getFirst().bytes()) {
       return List.of();
     }
@@ -121,7 +122,7 @@ public final class Dump {
               });
     }
     if (!changed) {
-      var _ = directory.delete(List.of(name));
+      directory.discard(name);
       return base;
     }
     Manifest.Run run =

@@ -17,6 +17,7 @@ import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -335,11 +336,21 @@ public final class Series implements Backups {
         Duration.ofNanos(System.nanoTime() - began));
   }
 
-  /// Deletes what interrupted backups have written since the newest one.
-  public void removeUnfinished() {
+  /// Deletes what interrupted backups have written since the newest one, if that is allowed.
+  /// Returns the number of the next backup, which no remaining file has.
+  public long removeUnfinished() {
     long newest = newest();
-    var _ =
-        delete(holders.keySet().stream().filter(file -> FileNames.number(file) > newest).toList());
+    List<String> files =
+        holders.keySet().stream().filter(file -> FileNames.number(file) > newest).toList();
+    try {
+      var _ = delete(files);
+      return newest + 1;
+    } catch (StoreIoException e) {
+      if (!(e.getCause() instanceof AccessDeniedException)) {
+        throw e;
+      }
+      return files.stream().mapToLong(FileNames::number).max().orElseThrow() + 1;
+    }
   }
 
   private long delete(List<String> files) {

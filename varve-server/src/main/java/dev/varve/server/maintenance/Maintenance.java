@@ -18,6 +18,7 @@ import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Progress;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
+import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import dev.varve.server.cluster.ShardBackups;
@@ -26,6 +27,7 @@ import dev.varve.server.config.Setting;
 import dev.varve.sql.monitor.Supervisor;
 import dev.varve.sql.monitor.Task;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -394,8 +396,20 @@ public final class Maintenance implements Executor, AutoCloseable {
     Backups backups = Varve.backups(directory);
     for (BackupHistory history : backups.histories()) {
       if (history.backups().contains(own.number())) {
-        backups.prune(history.number(), retention);
+        pruneIfAllowed(() -> backups.prune(history.number(), retention));
       }
+    }
+  }
+
+  /// Prunes after a scheduled backup, which has succeeded even if its credentials may not delete.
+  public static void pruneIfAllowed(Runnable prune) {
+    try {
+      prune.run();
+    } catch (StoreIoException e) {
+      if (!(e.getCause() instanceof AccessDeniedException denied)) {
+        throw e;
+      }
+      LOG.log(System.Logger.Level.WARNING, "Old backups remain: " + denied.getMessage());
     }
   }
 
