@@ -17,6 +17,7 @@ import java.time.temporal.Temporal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 import org.apache.parquet.schema.Type;
@@ -25,25 +26,53 @@ import org.jspecify.annotations.Nullable;
 /// Converts one top-level field of a file to the type of a table's column.
 final class ColumnReader {
   private final String name;
-  private final SqlType target;
-  private final SqlType source;
   private final ExactValues values;
   private final boolean repeated;
-  private final Decoder decoder;
+  private final BiFunction<Group, Integer, Object> reader;
+  private @Nullable String mismatch;
 
-  ColumnReader(Type field, String name, SqlType target, ExactValues values) {
+  /// Creates a reader whose values fail if the types do not fit, so that nulls pass.
+  ///
+  /// @param decodes whether bytes that become text are UTF-8, and not spelled in hexadecimal
+  ColumnReader(Type field, String name, SqlType target, ExactValues values, boolean decodes) {
     this.name = name;
-    this.target = target;
     this.values = values;
     repeated = field.isRepetition(Type.Repetition.REPEATED);
-    Mapping mapping = mapping(field, kindOf(target));
-    if (!Casts.canCast(mapping.type(), target)) {
-      throw new UsageException(
-          "column %s is %s in the file, which cannot be stored as %s"
-              .formatted(name, mapping.type(), target));
+    Type element = target.isArray() ? Lists.element(field) : null;
+    if (element != null) {
+      Decoder each = converter(Lists.mapping(element), target.element(), decodes);
+      reader = Lists.reader(field, target.element(), each);
+    } else {
+      Decoder whole = converter(mapping(field, kindOf(target)), target, decodes);
+      reader = (row, position) -> whole.read(row, position, 0);
     }
-    decoder = mapping.decoder();
-    source = mapping.type().isFloat() ? mapping.type() : SqlType.NULL;
+  }
+
+  /// Creates a reader, or throws if the types do not fit.
+  static ColumnReader checked(Type field, String name, SqlType target, ExactValues values) {
+    ColumnReader reader = new ColumnReader(field, name, target, values, false);
+    if (reader.mismatch != null) {
+      throw new UsageException(reader.mismatch);
+    }
+    return reader;
+  }
+
+  private Decoder converter(Mapping from, SqlType to, boolean decodes) {
+    if (!Casts.canCast(from.type(), to)) {
+      String problem =
+          "column %s is %s in the file, which cannot be stored as %s"
+              .formatted(name, from.type(), to);
+      mismatch = problem;
+      return (_, _, _) -> {
+        throw new UsageException(problem);
+      };
+    }
+    Decoder decoder = from.decoder();
+    if (decodes && from.type().equals(SqlType.BYTES) && to.isString()) {
+      return (g, f, i) -> Scalars.text(g.getBinary(f, i));
+    }
+    SqlType source = from.type().isFloat() ? from.type() : SqlType.NULL;
+    return (g, f, i) -> values.convert(plain(decoder.read(g, f, i)), source, to);
   }
 
   /// Returns a new column's type: the one that an export declared, if the field still fits it.
@@ -52,7 +81,10 @@ final class ColumnReader {
     SqlType found = mapping(field, kindOf(wanted)).type();
     return found.kind() == kindOf(wanted)
             || (found.kind() == Kind.TEXT
-                && (wanted.kind() == Kind.INTERVAL || wanted.isString() || isGeometry(wanted)))
+                && (wanted.kind() == Kind.INTERVAL
+                    || wanted.kind() == Kind.DECIMAL
+                    || wanted.isString()
+                    || isGeometry(wanted)))
             || (found.isJson() && wanted.isJson())
         ? wanted
         : found;
@@ -132,7 +164,7 @@ final class ColumnReader {
       return null;
     }
     try {
-      return values.convert(plain(decoder.read(row, field, 0)), source, target);
+      return reader.apply(row, field);
     } catch (SqlException e) {
       throw named(e);
     }

@@ -38,6 +38,9 @@ final class ColumnWriter {
   /// The largest precision that DuckDB, Spark and Arrow's 128-bit type read exactly.
   private static final int PORTABLE_DIGITS = 38;
 
+  /// The largest precision of Arrow's 256-bit type. pyarrow rejects a file with a larger one.
+  private static final int ARROW_DIGITS = 76;
+
   private static final int LONG_DIGITS = 18;
 
   record Encoding(Type field, BiConsumer<RecordConsumer, Object> encoder) {}
@@ -154,7 +157,14 @@ final class ColumnWriter {
     if (precision <= LONG_DIGITS) {
       return plain(INT64, logical, (out, v) -> out.addLong(type.toLong(finite(v))));
     }
-    int length = BigInteger.TEN.pow(precision).bitLength() / Byte.SIZE + 1;
+    if (precision > ARROW_DIGITS) {
+      return text(LogicalTypeAnnotation.stringType());
+    }
+    // DuckDB misreads a wider number unless it has whole words.
+    int length =
+        precision > PORTABLE_DIGITS
+            ? 4 * Long.BYTES
+            : BigInteger.TEN.pow(precision).bitLength() / Byte.SIZE + 1;
     return fixed(
         length, logical, v -> widen(finite(v).setScale(digitsAfterPoint).unscaledValue(), length));
   }

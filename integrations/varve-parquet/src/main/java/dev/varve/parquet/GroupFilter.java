@@ -63,7 +63,7 @@ record GroupFilter(Type field, SqlType type, FileFormat.Hint hint) {
       default -> row.add(0, (Binary) raw);
     }
     try {
-      return new ColumnReader(field, field.getName(), type, new ExactValues(Zone.UTC, true))
+      return ColumnReader.checked(field, field.getName(), type, new ExactValues(Zone.UTC, true))
           .read(row, 0);
     } catch (SqlException _) {
       return null;

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.varve.kv.UsageException;
 import dev.varve.parquet.Scalars.Decoder;
 import dev.varve.sql.type.Json;
+import dev.varve.sql.type.SqlType;
 import java.time.temporal.Temporal;
 import java.util.List;
 import java.util.StringJoiner;
@@ -36,6 +37,12 @@ final class Nested {
             parent.getFieldRepetitionCount(field) == 0
                 ? "null"
                 : one.read(parent, field, 0).toString();
+  }
+
+  /// Maps one occurrence of a group.
+  static Scalars.Mapping asJson(Type type) {
+    Decoder text = occurrence(type);
+    return new Scalars.Mapping(SqlType.JSON, (g, f, i) -> new Json(text.read(g, f, i).toString()));
   }
 
   private static Decoder occurrence(Type type) {
@@ -107,7 +114,7 @@ final class Nested {
     return type.getFieldCount() == 1 && type.getType(0).isRepetition(Type.Repetition.REPEATED);
   }
 
-  private static boolean isList(GroupType type) {
+  static boolean isList(GroupType type) {
     return type.getLogicalTypeAnnotation() instanceof ListLogicalTypeAnnotation
         && hasOneRepeatedField(type);
   }
@@ -121,7 +128,7 @@ final class Nested {
 
   /// Tells the standard three-level list from the older two-level forms, by the
   /// backward-compatibility rules in parquet-format's LogicalTypes.md.
-  private static boolean wrapsElements(GroupType list) {
+  static boolean wrapsElements(GroupType list) {
     Type repeated = list.getType(0);
     return !repeated.isPrimitive()
         && repeated.asGroupType().getFieldCount() == 1

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import org.apache.parquet.hadoop.ParquetWriter;
+import org.apache.parquet.hadoop.metadata.FileMetaData;
+import org.apache.parquet.hadoop.metadata.ParquetMetadata;
 import org.jspecify.annotations.Nullable;
 
 /// Writes query results as Parquet. Every value is written exactly.
@@ -34,6 +36,19 @@ public final class ParquetExport {
   }
 
   private ParquetExport() {}
+
+  /// Returns a column's SQL type if the file is an export, or null. Other programs keep the entry
+  /// when they change the values, but then name themselves and their schema.
+  static @Nullable String declaredType(ParquetMetadata footer, String column) {
+    FileMetaData file = footer.getFileMetaData();
+    String declared = file.getKeyValueMetaData().get(TYPE_KEY + column);
+    return declared != null
+            && String.valueOf(file.getCreatedBy()).startsWith("parquet-mr")
+            && file.getSchema().getName().equals(RowWriter.SCHEMA)
+            && !file.getKeyValueMetaData().containsKey("ARROW:schema")
+        ? declared
+        : null;
+  }
 
   /// Runs a query and writes its result. Returns the number of rows.
   public static long query(

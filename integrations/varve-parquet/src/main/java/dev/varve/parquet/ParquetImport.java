@@ -127,7 +127,7 @@ public final class ParquetImport {
         Column column = column(field, rows, loader);
         columns.add(column);
         readers.add(
-            new ColumnReader(
+            ColumnReader.checked(
                 field,
                 column.name(),
                 column.type(),
@@ -154,8 +154,9 @@ public final class ParquetImport {
   }
 
   private Column column(Type field, ParquetRows rows, TableLoader loader) throws IOException {
-    String declared = rows.metadata().get(ParquetExport.TYPE_KEY + field.getName());
-    String name = loader.addColumn(field.getName(), declared != null);
+    String declared = ParquetExport.declaredType(rows.footer(), field.getName());
+    boolean wasColumn = rows.metadata().containsKey(ParquetExport.TYPE_KEY + field.getName());
+    String name = loader.addColumn(field.getName(), wasColumn);
     SqlType type = loader.existingType(name);
     if (type == null) {
       type =

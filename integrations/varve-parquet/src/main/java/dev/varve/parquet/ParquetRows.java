@@ -8,6 +8,7 @@ import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -37,6 +38,7 @@ import org.apache.parquet.schema.GroupType;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
+import shaded.parquet.org.apache.thrift.TException;
 
 /// Reads the rows of a file, holding one row group in memory.
 final class ParquetRows implements AutoCloseable {
@@ -64,6 +66,9 @@ final class ParquetRows implements AutoCloseable {
             .withUseHadoopVectoredIo(false)
             .usePageChecksumVerification()
             .build();
+    if (footer == null) {
+      checkFile();
+    }
     // An interrupt would close the channel of an ordinary file.
     InputFile input =
         file.getFileSystem().equals(FileSystems.getDefault())
@@ -73,16 +78,31 @@ final class ParquetRows implements AutoCloseable {
       checkMagic(input);
     }
     reader =
-        guarded(
-            () ->
-                footer == null
-                    ? ParquetFileReader.open(input, options)
-                    : ParquetFileReader.open(input, footer, options, input.newStream()));
+        guarded(() ->
+            ParquetFileReader.open(
+                input,
+                footer != null ? footer : readFooter(input, options),
+                options,
+                input.newStream()));
     schema = schema();
     groups = reader.getRowGroups().iterator();
   }
 
-  private void checkMagic(InputFile input) throws IOException {
+  private static ParquetMetadata readFooter(InputFile input, ParquetReadOptions options)
+      throws IOException, TException {
+    try (ParquetFileReader plain = ParquetFileReader.open(input, options)) {
+      if (!FooterRepair.hasShortChunks(plain.getFileMetaData().getCreatedBy())) {
+        return plain.getFooter();
+      }
+    } catch (FileSystemException e) {
+      throw e;
+    } catch (IOException | RuntimeException _) {
+      // A corrupt footer fails again.
+    }
+    return FooterRepair.read(input);
+  }
+
+  private void checkFile() throws IOException {
     if (!Files.exists(file)) {
       throw new NoSuchFileException(file.toString());
     }
@@ -93,15 +113,20 @@ final class ParquetRows implements AutoCloseable {
     if (!Files.isReadable(file)) {
       throw new AccessDeniedException(file.toString());
     }
+  }
+
+  private void checkMagic(InputFile input) throws IOException {
     try (SeekableInputStream in = input.newStream()) {
-      String head = magic(in, 0);
+      boolean hasEnd = input.getLength() >= 12 && magic(in, input.getLength() - 4).equals("PAR1");
+      // In object storage, the start would cost another request.
+      String head = hasEnd && input instanceof ChannelFile ? "PAR1" : magic(in, 0);
       if (head.equals("PARE")) {
         throw new UsageException(file + " uses Parquet's encryption, which is not supported");
       }
       if (!head.equals("PAR1")) {
         throw new UsageException(file + " is not a Parquet file: it does not start with PAR1");
       }
-      if (input.getLength() < 12 || !magic(in, input.getLength() - 4).equals("PAR1")) {
+      if (!hasEnd) {
         throw new UsageException(file + " is incomplete: its Parquet footer is missing");
       }
     }
@@ -115,13 +140,12 @@ final class ParquetRows implements AutoCloseable {
 
   /// Rejects what would fail or be misread later, before any row is loaded.
   void checkSupported() {
-    checkFields(schema(), 0);
+    if (schema().getFieldCount() == 0) {
+      throw new UsageException(file + " has no columns");
+    }
+    Set<String> duplicates = duplicates(schema());
+    schema().getFields().forEach(field -> checkField(field, duplicates));
     checkGroups(_ -> true);
-  }
-
-  /// Rejects a schema that cannot be read.
-  void checkSchema() {
-    checkFields(schema(), 0);
   }
 
   /// Rejects row groups in which the chosen top-level fields cannot be read.
@@ -146,20 +170,37 @@ final class ParquetRows implements AutoCloseable {
     }
   }
 
-  private void checkFields(GroupType type, int depth) {
-    if (type.getFieldCount() == 0 || depth > NESTING_MAX) {
+  /// Rejects a field of a schema if it cannot be read.
+  ///
+  /// @param duplicates those of the group that has the field
+  static void checkField(Type field, Set<String> duplicates) {
+    checkField(field, duplicates, 0);
+  }
+
+  /// Returns the names that several of a group's fields have.
+  static Set<String> duplicates(GroupType group) {
+    Set<String> seen = new HashSet<>();
+    Set<String> repeated = new HashSet<>();
+    for (Type field : group.getFields()) {
+      if (!seen.add(field.getName())) {
+        repeated.add(field.getName());
+      }
+    }
+    return repeated;
+  }
+
+  private static void checkField(Type field, Set<String> duplicates, int depth) {
+    if (duplicates.contains(field.getName())) {
+      throw new UsageException("the file has two columns named " + field.getName());
+    } else if (field.isPrimitive()) {
+      return;
+    } else if (field.asGroupType().getFieldCount() == 0 || depth >= NESTING_MAX) {
       throw new UsageException(
-          file + " has an empty group of columns, or more than " + NESTING_MAX + " nested ones");
+          "the column %s is an empty group, or more than %d are nested"
+              .formatted(field.getName(), NESTING_MAX));
     }
-    Set<String> names = new HashSet<>();
-    for (Type field : type.getFields()) {
-      if (!names.add(field.getName())) {
-        throw new UsageException(file + " has two columns named " + field.getName());
-      }
-      if (!field.isPrimitive()) {
-        checkFields(field.asGroupType(), depth + 1);
-      }
-    }
+    Set<String> inner = duplicates(field.asGroupType());
+    field.asGroupType().getFields().forEach(each -> checkField(each, inner, depth + 1));
   }
 
   static void checkMemory(String what, long bytes) {
@@ -228,21 +269,20 @@ final class ParquetRows implements AutoCloseable {
     if (leftInGroup <= 0) {
       return 0;
     }
-    return guarded(
-        () -> {
-          int count = (int) Math.min(max, leftInGroup);
-          for (LateColumn column : columns) {
-            if (pages != null) {
-              column.open(pages);
-            }
-            count = Math.min(count, column.available());
-          }
-          for (int i = 0; i < into.length; i++) {
-            columns.get(i).read(into[i], count);
-          }
-          leftInGroup -= count;
-          return count;
-        });
+    return guarded(() -> {
+      int count = (int) Math.min(max, leftInGroup);
+      for (LateColumn column : columns) {
+        if (pages != null) {
+          column.open(pages);
+        }
+        count = Math.min(count, column.available());
+      }
+      for (int i = 0; i < into.length; i++) {
+        columns.get(i).read(into[i], count);
+      }
+      leftInGroup -= count;
+      return count;
+    });
   }
 
   private RecordReader<Group> open(PageReadStore pages) {

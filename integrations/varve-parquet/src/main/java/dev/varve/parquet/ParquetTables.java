@@ -1,5 +1,7 @@
 package dev.varve.parquet;
 
+import dev.varve.Locations;
+import dev.varve.kv.VarveException;
 import dev.varve.sql.function.FileDirectory.Found;
 import dev.varve.sql.function.TableFunction.Field;
 import dev.varve.sql.load.ExactValues;
@@ -11,21 +13,25 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.time.Zone;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.apache.parquet.example.data.Group;
 import org.apache.parquet.hadoop.metadata.BlockMetaData;
 import org.apache.parquet.hadoop.metadata.ParquetMetadata;
-import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.Type;
 import org.jspecify.annotations.Nullable;
 
 /// `read_parquet`. It reads only the wanted columns, of the row groups that a query can want.
 public final class ParquetTables implements FileFormat {
+  private static final int BATCH_FILES = 16;
+
   /// Creates the service.
   public ParquetTables() {}
 
@@ -41,45 +47,58 @@ public final class ParquetTables implements FileFormat {
     boolean text = options.isSet("binary_as_string");
     FileRounding rounding = options.rounding();
     options.requireNoOthers();
-    Map<String, SqlType> types = new LinkedHashMap<>();
-    List<Found> described = unionByName ? files : files.subList(0, 1);
-    double count = 0;
     Footers footers = new Footers();
-    for (Found file : described) {
-      cancellation.run();
-      try (ParquetRows rows = new ParquetRows(file.path(), footers.of(file.path()))) {
-        count += (double) rows.count();
-        for (Type field : rows.schema().getFields()) {
-          SqlType type = typeOf(field, rows);
-          types.merge(
-              field.getName(),
-              text && type.equals(SqlType.BYTES) ? SqlType.TEXT : type,
-              (a, b) ->
-                  a.equals(b)
-                      ? a
-                      : Objects.requireNonNullElse(SqlType.common(a, b), SqlType.TEXT)
-                          .unconstrained());
+    FileSchemas schemas = new FileSchemas(text);
+    Map<Found, String> unread = new HashMap<>();
+    double count = 0;
+    for (List<Found> batch : files.stream().gather(Gatherers.windowFixed(BATCH_FILES)).toList()) {
+      prefetch(batch, footers);
+      for (Found file : batch) {
+        cancellation.run();
+        boolean addsColumns = unionByName || file.equals(files.getFirst());
+        try {
+          ParquetMetadata footer = footers.of(file.path());
+          schemas.add(footer, addsColumns);
+          count += (double) footer.getBlocks().stream().mapToLong(BlockMetaData::getRowCount).sum();
+        } catch (IOException | VarveException e) {
+          // A query that reads a later file fails then, and one that skips it by name need not.
+          if (addsColumns) {
+            throw e;
+          }
+          unread.put(file, String.valueOf(e.getMessage()));
         }
       }
     }
-    List<Field> columns = new ArrayList<>();
-    types.forEach((name, type) -> columns.add(new Field(name, type)));
-    return new Columns(
-        columns, count * files.size() / described.size(), unionByName, text, rounding, footers);
+    return new Columns(schemas.columns(), count, unionByName, rounding, Zone.UTC, footers, unread);
   }
 
-  private static SqlType typeOf(Type field, ParquetRows rows) {
-    return ColumnReader.type(field, rows.metadata().get(ParquetExport.TYPE_KEY + field.getName()));
+  /// Overlaps the requests to object storage.
+  private static void prefetch(List<Found> files, Footers footers) {
+    if (files.size() > 1 && Locations.isRemote(files.getFirst().path())) {
+      try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+        // The caller meets any failure again.
+        files.forEach(file -> {
+          var _ = threads.submit(() -> footers.of(file.path()));
+        });
+      }
+    }
   }
 
+  /// @param unread why a file had no part in the choice of the types
   private record Columns(
       List<Field> columns,
       double estimatedRows,
       boolean optional,
-      boolean binaryAsText,
       FileRounding rounding,
-      Footers footers)
+      Zone zone,
+      Footers footers,
+      Map<Found, String> unread)
       implements Layout {
+    @Override
+    public Layout in(Zone session) {
+      return new Columns(columns, estimatedRows, optional, rounding, session, footers, unread);
+    }
+
     @Override
     public Reader open(Found file, int[] wanted, List<Hint> hints) throws IOException {
       return openPart(file, -1, wanted, hints);
@@ -104,6 +123,9 @@ public final class ParquetTables implements FileFormat {
     /// Returns a file's footer with the row groups that can pass the hints: one, or any if `part`
     /// is -1.
     private ParquetMetadata narrowed(Found file, int part, List<Hint> hints) throws IOException {
+      if (unread.containsKey(file)) {
+        throw new IOException(unread.get(file));
+      }
       ParquetMetadata footer = footers.of(file.path());
       List<BlockMetaData> all = footer.getBlocks();
       List<BlockMetaData> groups =
@@ -156,8 +178,12 @@ public final class ParquetTables implements FileFormat {
     Scan(Columns layout, ParquetRows rows, int[] wanted) {
       this.rows = rows;
       row = new Object[wanted.length];
+      Set<String> duplicates = ParquetRows.duplicates(rows.schema());
       for (int column : wanted) {
         Type field = layout.field(rows.schema(), column);
+        if (field != null) {
+          ParquetRows.checkField(field, duplicates);
+        }
         readers.add(field == null ? _ -> null : reader(layout, field, layout.columns.get(column)));
       }
       rows.checkGroups(name -> fields.stream().anyMatch(field -> field.getName().equals(name)));
@@ -169,25 +195,19 @@ public final class ParquetTables implements FileFormat {
       }
     }
 
-    /// Converts for the type that the column has in the first file.
     private Function<Group, @Nullable Object> reader(Columns layout, Type field, Field column) {
       int position = fields.size();
       fields.add(field);
-      boolean decodes = layout.binaryAsText && typeOf(field, rows).equals(SqlType.BYTES);
-      SqlType type = decodes ? SqlType.BYTES : column.type();
-      boolean round = layout.rounding.covers(typeOf(field, rows), type);
+      SqlType type = column.type();
+      SqlType own = FileSchemas.typeOf(field, rows.footer());
+      boolean round = layout.rounding.covers(own, type);
       ColumnReader reader =
-          new ColumnReader(field, column.name(), type, new ExactValues(Zone.UTC, round));
-      VectorColumn vector = decodes ? null : VectorColumn.of(field, type, reader);
+          new ColumnReader(field, column.name(), type, new ExactValues(layout.zone, round), true);
+      VectorColumn vector = VectorColumn.of(field, type, reader);
       if (vector != null) {
         vectors.add(new LateColumn(vector));
       }
-      return group -> {
-        Object value = reader.read(group, position);
-        return decodes && value instanceof byte[] bytes
-            ? Scalars.text(Binary.fromConstantByteArray(bytes))
-            : value;
-      };
+      return group -> reader.read(group, position);
     }
 
     @Override

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Connects rows of SQL values and an output stream to the library's writer.
 final class RowWriter extends WriteSupport<@Nullable Object[]> {
+  /// The name of the schema of every export.
+  static final String SCHEMA = "varve";
+
   private static final long ROW_GROUP_BYTES_MAX = 64 << 20;
 
   private final List<Encoding> columns;
@@ -31,7 +34,7 @@ final class RowWriter extends WriteSupport<@Nullable Object[]> {
     this.columns = columns;
     context =
         new WriteContext(
-            new MessageType("varve", columns.stream().map(Encoding::field).toList()), metadata);
+            new MessageType(SCHEMA, columns.stream().map(Encoding::field).toList()), metadata);
   }
 
   /// Returns a writer whose `close` writes the footer and leaves the stream open.

@@ -41,6 +41,10 @@ import org.apache.parquet.schema.PrimitiveType.PrimitiveTypeName;
 /// Maps Parquet's primitive types to SQL types. Times keep their nanoseconds here.
 final class Scalars {
   private static final long JULIAN_DAY_OF_1970 = 2_440_588;
+  private static final long MICROS_PER_DAY = 86_400_000_000L;
+
+  /// Beyond any timestamp, and within the range of Java's times.
+  private static final int SECONDS_BITS_MAX = 50;
 
   /// Decodes one occurrence of a field.
   interface Decoder {
@@ -78,7 +82,10 @@ final class Scalars {
           new Mapping(
               SqlType.REAL,
               (g, f, i) -> Float.float16ToFloat(littleEndian(g.getBinary(f, i)).getShort()));
-      case null, default -> physical(type.getPrimitiveTypeName());
+      case null, default -> {
+        TimestampLogicalTypeAnnotation wide = FooterRepair.wideTimestamp(type);
+        yield wide != null ? wideTimestamp(wide) : physical(type.getPrimitiveTypeName());
+      }
     };
   }
 
@@ -130,17 +137,42 @@ final class Scalars {
         });
   }
 
+  private static Mapping wideTimestamp(TimestampLogicalTypeAnnotation type) {
+    long unitNanos = unit(type.getUnit()).getDuration().toNanos();
+    return new Mapping(
+        type.isAdjustedToUTC() ? SqlType.TIMESTAMPTZ : SqlType.TIMESTAMP,
+        (g, f, i) -> {
+          ByteBuffer little = littleEndian(g.getBinary(f, i));
+          byte[] big =
+              ByteBuffer.allocate(12).putInt(little.getInt(8)).putLong(little.getLong(0)).array();
+          BigInteger[] parts =
+              new BigInteger(big).divideAndRemainder(BigInteger.valueOf(1_000_000_000 / unitNanos));
+          if (parts[0].bitLength() > SECONDS_BITS_MAX) {
+            throw new SqlException(SqlState.DATETIME_FIELD_OVERFLOW, "timestamp out of range");
+          }
+          Instant time =
+              Instant.ofEpochSecond(parts[0].longValue(), parts[1].longValue() * unitNanos);
+          return type.isAdjustedToUTC() ? time : LocalDateTime.ofInstant(time, ZoneOffset.UTC);
+        });
+  }
+
   private static LocalDate date(int days) {
     return Math.abs(days) != Integer.MAX_VALUE
         ? LocalDate.ofEpochDay(days)
         : days > 0 ? LocalDate.MAX : LocalDate.MIN;
   }
 
+  /// Spark counts microseconds since Julian day 0 in a `long`, which overflows for its last years.
   private static LocalDateTime int96(ByteBuffer bytes) {
     long nanos = bytes.getLong();
-    return LocalDate.ofEpochDay(bytes.getInt() - JULIAN_DAY_OF_1970)
-        .atStartOfDay()
-        .plusNanos(nanos);
+    int day = bytes.getInt();
+    if (day < 0 && day >= Long.MIN_VALUE / MICROS_PER_DAY) {
+      long micros = (day - JULIAN_DAY_OF_1970) * MICROS_PER_DAY + nanos / 1000;
+      if (micros > 0) {
+        return LocalDate.EPOCH.atStartOfDay().plus(micros, ChronoUnit.MICROS);
+      }
+    }
+    return LocalDate.ofEpochDay(day - JULIAN_DAY_OF_1970).atStartOfDay().plusNanos(nanos);
   }
 
   private static LocalTime time(Duration sinceMidnight) {

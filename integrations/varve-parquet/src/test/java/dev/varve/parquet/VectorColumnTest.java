@@ -205,7 +205,7 @@ class VectorColumnTest {
       SqlType type = ColumnReader.type(field, null);
       assertNotNull(
           VectorColumn.of(
-              field, type, new ColumnReader(field, "c", type, new ExactValues(Zone.UTC, true))),
+              field, type, ColumnReader.checked(field, "c", type, new ExactValues(Zone.UTC, true))),
           field::toString);
     }
   }
@@ -262,7 +262,7 @@ class VectorColumnTest {
         VectorColumn.of(
             field,
             SqlType.TEXT,
-            new ColumnReader(field, "v", SqlType.TEXT, new ExactValues(Zone.UTC, true)));
+            ColumnReader.checked(field, "v", SqlType.TEXT, new ExactValues(Zone.UTC, true)));
     try (ParquetRows rows = new ParquetRows(file)) {
       ColumnVector into = new ColumnVector(SqlType.TEXT, 100);
       int count = rows.read(List.of(new LateColumn(column)), new ColumnVector[] {into}, 100);

@@ -36,6 +36,9 @@ final class S3Files extends FileSystemProvider {
 
   private static @Nullable Entry find(Path path) throws IOException {
     S3Path own = S3Path.of(path);
+    if (own.seen() != null) {
+      return own.seen();
+    }
     Bucket bucket = own.storage().bucket;
     Entry object = own.key().isEmpty() ? null : bucket.find(own.key());
     // Some services reply to a directory's name as they do for an empty object.
@@ -44,7 +47,7 @@ final class S3Files extends FileSystemProvider {
         : object;
   }
 
-  private static Entry require(Path path) throws IOException {
+  static Entry require(Path path) throws IOException {
     Entry entry = find(path);
     if (entry == null) {
       throw new NoSuchFileException(path.toString());
@@ -73,9 +76,14 @@ final class S3Files extends FileSystemProvider {
   public DirectoryStream<Path> newDirectoryStream(
       Path directory, DirectoryStream.Filter<? super Path> filter) throws IOException {
     List<Path> children = new ArrayList<>();
-    for (String name : S3Path.of(directory).storage().list(directory)) {
-      if (filter.accept(directory.resolve(name))) {
-        children.add(directory.resolve(name));
+    S3Path own = S3Path.of(directory);
+    for (Map.Entry<String, Entry> each : own.storage().bucket.list(own.prefix()).entrySet()) {
+      S3Path child = S3Path.of(directory.resolve(each.getKey()));
+      // An empty object can stand for a directory of its name.
+      Entry entry = each.getValue();
+      child = entry.isDirectory() || entry.size() > 0 ? child.as(entry) : child;
+      if (S3Storage.isVisible(each.getKey()) && filter.accept(child)) {
+        children.add(child);
       }
     }
     return new DirectoryStream<>() {

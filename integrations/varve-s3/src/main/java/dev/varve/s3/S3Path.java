@@ -2,6 +2,7 @@ package dev.varve.s3;
 
 import dev.varve.kv.UsageException;
 import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystem;
@@ -13,11 +14,24 @@ import java.nio.file.WatchKey;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A key in a bucket, or a relative path.
-record S3Path(S3Storage storage, boolean absolute, List<String> names) implements Path {
+///
+/// @param seen the version that the listing or look-up which returned this path has found, or null.
+///   Reading through the path needs no further look-up, and fails if the object has changed.
+record S3Path(S3Storage storage, boolean absolute, List<String> names, @Nullable Entry seen)
+    implements Path {
+  S3Path(S3Storage storage, boolean absolute, List<String> names) {
+    this(storage, absolute, names, null);
+  }
+
+  S3Path as(Entry version) {
+    return new S3Path(storage, absolute, names, version);
+  }
+
   static S3Path of(Path path) {
     if (path instanceof S3Path own) {
       return own;
@@ -133,8 +147,8 @@ record S3Path(S3Storage storage, boolean absolute, List<String> names) implement
   }
 
   @Override
-  public Path toRealPath(LinkOption... options) {
-    return toAbsolutePath().normalize();
+  public Path toRealPath(LinkOption... options) throws IOException {
+    return toAbsolutePath().normalize().as(S3Files.require(this));
   }
 
   @Override
@@ -156,6 +170,19 @@ record S3Path(S3Storage storage, boolean absolute, List<String> names) implement
   @Override
   public int compareTo(Path other) {
     return toString().compareTo(other.toString());
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof S3Path path
+        && storage.equals(path.storage)
+        && absolute == path.absolute
+        && names.equals(path.names);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(storage, absolute, names);
   }
 
   @Override

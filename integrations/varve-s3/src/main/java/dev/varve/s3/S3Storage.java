@@ -68,9 +68,11 @@ final class S3Storage extends FileSystem implements ObjectStorage {
     String prefix = S3Path.of(directory).prefix();
     LockedDirectory locked = locked(prefix);
     return (locked == null ? bucket.list(prefix) : locked.entries())
-        .keySet().stream()
-            .filter(name -> !name.endsWith(APPENDIX) && !name.equals(Lease.CLAIM))
-            .toList();
+        .keySet().stream().filter(S3Storage::isVisible).toList();
+  }
+
+  static boolean isVisible(String name) {
+    return !name.endsWith(APPENDIX) && !name.equals(Lease.CLAIM);
   }
 
   private @Nullable Entry find(Path file) throws IOException {

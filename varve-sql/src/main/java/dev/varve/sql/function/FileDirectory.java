@@ -12,6 +12,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +102,14 @@ public final class FileDirectory {
         throw outside();
       }
       Map<String, Found> found = new TreeMap<>();
-      expand(root == null ? start : start.normalize(), rest, found);
+      Path name = root == null ? start : start.normalize();
+      Path path = root == null ? name.toAbsolutePath() : root.resolve(name);
+      // Object storage has no links.
+      Path realRoot =
+          root == null || Locations.isRemote(root) || !Files.exists(root)
+              ? root
+              : root.toRealPath();
+      expand(name, path, realRoot, rest, found);
       if (found.isEmpty()) {
         throw new SqlException(SqlState.IO_ERROR, "no file matches " + Values.describe(pattern));
       }
@@ -124,14 +132,24 @@ public final class FileDirectory {
       return root.getFileSystem().getPath("/", text.substring(top.length()));
     }
 
-    private void expand(Path name, List<String> rest, Map<String, Found> found) throws IOException {
+    /// @param path as its listing has returned it, which in object storage saves a look-up
+    private void expand(
+        Path name, Path path, @Nullable Path realRoot, List<String> rest, Map<String, Found> found)
+        throws IOException {
       cancellation.run();
-      Path path = root == null ? name.toAbsolutePath() : root.resolve(name);
-      if (rest.isEmpty() ? !Files.isRegularFile(path) : !Files.isDirectory(path)) {
+      Path real;
+      try {
+        real = path.toRealPath();
+      } catch (IOException e) {
+        if (Locations.isRemote(path) && !(e instanceof NoSuchFileException)) {
+          throw e;
+        }
         return;
       }
-      Path real = path.toRealPath();
-      if (root != null && !real.startsWith(root.toRealPath())) {
+      if (rest.isEmpty() ? !Files.isRegularFile(real) : !Files.isDirectory(real)) {
+        return;
+      }
+      if (realRoot != null && !real.startsWith(realRoot)) {
         throw outside();
       }
       if (rest.isEmpty()) {
@@ -145,13 +163,13 @@ public final class FileDirectory {
       boolean deep = rest.getFirst().equals("**");
       List<String> after = deep && rest.size() == 1 ? List.of("*") : rest.subList(1, rest.size());
       if (deep) {
-        expand(name, after, found);
+        expand(name, real, realRoot, after, found);
       }
       try (DirectoryStream<Path> children =
           Files.newDirectoryStream(real, deep ? "*" : rest.getFirst())) {
         for (Path child : children) {
           if (!deep || Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-            expand(name.resolve(child.getFileName()), deep ? rest : after, found);
+            expand(name.resolve(child.getFileName()), child, realRoot, deep ? rest : after, found);
           }
         }
       }

@@ -208,7 +208,7 @@ public record FileRows(
             reader =
                 part < 0
                     ? layout.in(statement.zone()).open(file, stored, hints)
-                    : layout.openPart(file, part, stored, hints);
+                    : layout.in(statement.zone()).openPart(file, part, stored, hints);
             defers = late.length > 0 && isByVectors() && reader.defer(late);
           }
           int count = readVectors(reader, into, max);
