@@ -33,6 +33,7 @@ class ArchitectureTest {
           "storage.row",
           "storage.column",
           "storage.borrow",
+          "storage.commit",
           "storage",
           "storage.spatial",
           "storage.search",

@@ -9,7 +9,7 @@ import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.storage.CommitAdditions;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.type.Names;

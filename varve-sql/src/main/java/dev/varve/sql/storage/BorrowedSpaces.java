@@ -13,6 +13,7 @@ import dev.varve.sql.storage.borrow.Borrowing;
 import dev.varve.sql.storage.borrow.Borrowings;
 import dev.varve.sql.storage.borrow.LatestView;
 import dev.varve.sql.storage.borrow.Separation;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.type.SqlException;
@@ -117,11 +118,10 @@ final class BorrowedSpaces implements Separation.Host {
   }
 
   /// Must precede every write of a table or index, under the commit lock.
-  WriteBatch prepare(WriteBatch batch) {
+  void prepare(WriteBatch batch) {
     if (!current.isEmpty()) {
       new Separation(this, current).prepare(batch);
     }
-    return batch;
   }
 
   /// Starts borrowings, whose copies have no owner until a commit [adopts][#adopt] them.
@@ -141,14 +141,14 @@ final class BorrowedSpaces implements Separation.Host {
 
   /// Likewise for empty spaces that borrow nothing.
   void startOwnerless(Set<Space> spaces) {
-    synchronized (store) {
+    store.committer.serially(() -> {
       WriteBatch batch = new WriteBatch();
       for (Space space : spaces) {
         uncommitted.add(space.id());
         disown(batch, space);
       }
       write(batch);
-    }
+    });
   }
 
   void adopt(WriteBatch batch, Space space) {
@@ -157,10 +157,10 @@ final class BorrowedSpaces implements Separation.Host {
 
   /// Notes that the transaction which started some spaces has ended.
   void ended(Collection<Space> started) {
-    synchronized (store) {
+    store.committer.serially(() -> {
       started.forEach(each -> uncommitted.remove(each.id()));
       mayHaveGarbage = true;
-    }
+    });
     maintain();
   }
 
@@ -204,7 +204,7 @@ final class BorrowedSpaces implements Separation.Host {
     if ((!mayHaveGarbage && current.isEmpty()) || store.isReadOnly()) {
       return;
     }
-    synchronized (store) {
+    store.committer.serially(() -> {
       try {
         while (mayHaveGarbage) {
           mayHaveGarbage = deleteUnread();
@@ -218,7 +218,7 @@ final class BorrowedSpaces implements Separation.Host {
       if (!current.isEmpty() && !store.storage.isClone()) {
         filler().start();
       }
-    }
+    });
   }
 
   /// The caller holds the commit lock.
@@ -240,7 +240,7 @@ final class BorrowedSpaces implements Separation.Host {
         if (store.staged.of(space) != null) {
           continue; // That commit would write to it again.
         }
-        new CatalogRecords(store.catalog().keyspace).deleteCounters(batch, space);
+        store.records().deleteCounters(batch, space);
         batch.deleteRange(keyspace(space), Keys.all(space));
         batch.delete(store.catalog().keyspace, record.key());
         Optional.ofNullable(current.of(id)).ifPresent(ended::add);
@@ -266,7 +266,7 @@ final class BorrowedSpaces implements Separation.Host {
 
   @Override
   public void drain() {
-    store.pipeline.drain();
+    store.committer.awaitStored();
   }
 
   @Override
@@ -276,9 +276,8 @@ final class BorrowedSpaces implements Separation.Host {
 
   @Override
   public void write(WriteBatch batch) {
-    CommitAdditions.without(
-        () -> {
-          var _ = store.storage.commit(batch, false);
-        });
+    CommitAdditions.without(() -> {
+      var _ = store.storage.commit(batch, false);
+    });
   }
 }

@@ -52,8 +52,8 @@ public final class BorrowedTables implements Participant {
   /// Lets each copy borrow if it can. Returns a context with the same snapshot, from which to read
   /// the other tables; the caller closes it.
   public StatementContext borrow(StatementContext statement, List<Pair> tables) {
-    synchronized (store) {
-      store.pipeline.drain();
+    return store.committer.computeSerially(() -> {
+      store.committer.awaitStored();
       // A copy borrows the present state, so the newest snapshot suits the most tables.
       StatementContext snapshot =
           statement.view.schema == store.schema()
@@ -66,7 +66,7 @@ public final class BorrowedTables implements Participant {
         snapshot.close();
         throw e;
       }
-    }
+    });
   }
 
   /// Returns whether a copy has got its rows from [#borrow].
@@ -149,7 +149,7 @@ public final class BorrowedTables implements Participant {
       kept.addAll(added);
     }
     if (!adjustments.isEmpty()) {
-      store.commitAside(adjustments);
+      store.committer.write(adjustments);
     }
   }
 

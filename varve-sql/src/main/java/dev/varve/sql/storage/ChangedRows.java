@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads one at a time; [#committing] under the commit lock
 @NullMarked
-public final class ChangedRows implements AutoCloseable {
+public final class ChangedRows implements CommitWatcher, AutoCloseable {
   private static final int KEY_OVERHEAD_BYTES = 64;
 
   private final SqlStore store;
@@ -55,15 +55,18 @@ public final class ChangedRows implements AutoCloseable {
     this.space = space;
     memory = store.storage.store().memoryReservation();
     memory.reserve(store.storage.store().options().memory().bytes() / 16 / tables);
-    synchronized (store) {
-      store.pipeline.drain();
-      after = store.view();
-      before = after.retain();
-      store.followedTables.add(this);
-    }
+    after =
+        store.committer.computeSerially(() -> {
+          store.committer.awaitStored();
+          ReadView first = store.view();
+          store.watchers.add(this);
+          return first;
+        });
+    before = after.retain();
   }
 
-  void committing(SqlTransaction transaction) {
+  @Override
+  public void noteWrites(SqlTransaction transaction) {
     WriteSet writes = transaction.findWrites(space);
     SortedSet<byte[]> keys = next;
     if (writes != null && keys != null) {
@@ -92,8 +95,8 @@ public final class ChangedRows implements AutoCloseable {
   public long advance() {
     passedRows = 0;
     passedBytes = 0;
-    synchronized (store) {
-      store.pipeline.drain();
+    store.committer.serially(() -> {
+      store.committer.awaitStored();
       ReadView latest = store.view();
       before.release();
       before = after;
@@ -101,7 +104,7 @@ public final class ChangedRows implements AutoCloseable {
       listed = next;
       next = new TreeSet<>(Arrays::compareUnsigned);
       nextBytes = 0;
-    }
+    });
     return listed == null ? Long.MAX_VALUE : listed.size();
   }
 
@@ -208,9 +211,9 @@ public final class ChangedRows implements AutoCloseable {
 
   @Override
   public void close() {
-    synchronized (store) {
-      store.followedTables.remove(this);
-    }
+    store.committer.serially(() -> {
+      store.watchers.remove(this);
+    });
     before.release();
     after.release();
     memory.close();

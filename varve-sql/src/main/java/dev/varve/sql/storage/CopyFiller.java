@@ -42,10 +42,10 @@ final class CopyFiller {
   }
 
   private List<Borrowing> pending() {
-    synchronized (store) {
+    return store.committer.computeSerially(() -> {
       worker = store.borrowed.current.isEmpty() ? null : worker;
       return store.borrowed.current.all();
-    }
+    });
   }
 
   private void fill(Borrowing borrowing) {
@@ -67,7 +67,7 @@ final class CopyFiller {
   /// Copies one batch of entries, and returns whether to go on. A copy that would take more than a
   /// quarter of the free disk space keeps borrowing.
   boolean step(Borrowing borrowing) {
-    synchronized (store) {
+    return store.committer.computeSerially(() -> {
       Borrowings all = store.borrowed.current;
       if (all.of(borrowing.copy.id()) != borrowing) {
         return false;
@@ -87,7 +87,7 @@ final class CopyFiller {
       }
       next = rest;
       return true;
-    }
+    });
   }
 
   /// Returns false once closed.

@@ -142,12 +142,18 @@ public final class DerivedStorage {
 
     /// Applies the write. Fails if the index was dropped.
     public void commit() {
-      store.deferThrottling(batch);
-      synchronized (store) {
-        owner(store.schema());
-        store.commitDerived(index.space(), batch);
-      }
-      store.throttle(batch);
+      store.committer.throttled(
+          batch,
+          () -> {
+            owner(store.schema());
+            store.committer.numbered(this::write);
+          });
+    }
+
+    private void write(long number) {
+      store.open(index.space()).lastCommit = number;
+      store.watchers.forEach(watcher -> watcher.noteWrites(index.space()));
+      store.committer.write(batch);
     }
   }
 }

@@ -46,7 +46,8 @@ public interface Feature {
   /// Called before a table's rows move to another space, which starts empty.
   default void replacing(StatementContext context, Table table, SpaceState next) {}
 
-  /// Adds to the batch of a commit, or rejects it. The caller holds the commit lock.
+  /// Adds to the batch of a commit that changes the schema or a time series, or rejects it. The
+  /// caller holds the commit lock.
   default void committing(Commit commit) {}
 
   /// Gives a piece of [Participant#save] to the transaction that commits a prepared one.

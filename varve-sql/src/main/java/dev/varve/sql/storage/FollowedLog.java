@@ -54,15 +54,10 @@ public final class FollowedLog {
       write.run();
       return;
     }
-    synchronized (store) {
-      long number = store.pipeline.upcoming();
-      try {
-        changes.forEach(change -> note(change, number));
-        write.run();
-      } finally {
-        store.pipeline.ended(number);
-      }
-    }
+    store.committer.numbered(number -> {
+      changes.forEach(change -> note(change, number));
+      write.run();
+    });
   }
 
   private void note(Change change, long number) {
@@ -111,7 +106,7 @@ public final class FollowedLog {
 
   /// Takes a snapshot that holds whole entries and matches the schema.
   ReadView view(Supplier<ReadView> snapshot) {
-    synchronized (store) {
+    return store.committer.computeSerially(() -> {
       requireReadable.run();
       if (ended) {
         throw new SqlException(
@@ -119,20 +114,20 @@ public final class FollowedLog {
       }
       loadCatalog();
       return snapshot.get();
-    }
+    });
   }
 
   /// Reads the catalog again if it has changed, unless the copy is incomplete.
   void refresh() {
     if (catalogChanged) {
-      synchronized (store) {
+      store.committer.serially(() -> {
         try {
           requireReadable.run();
         } catch (SqlException _) {
           return; // The next snapshot reports it.
         }
         loadCatalog();
-      }
+      });
     }
   }
 
@@ -152,7 +147,7 @@ public final class FollowedLog {
       spaces.values().forEach(state -> gone.add(state.space));
       for (SpaceState state : current.values()) {
         if (!gone.remove(state.space)) {
-          written(state, store.commits());
+          written(state, store.committer.visible());
         }
       }
       store.forget(gone);
@@ -167,7 +162,7 @@ public final class FollowedLog {
 
   /// Reads the positions of the sequences again if they may have changed.
   void refreshSequences() {
-    synchronized (store) {
+    store.committer.serially(() -> {
       refresh();
       if (sequencesChanged && !catalogChanged) {
         sequencesChanged = false;
@@ -175,7 +170,7 @@ public final class FollowedLog {
         spaces.values().forEach(catalog::readCounters);
         new SequenceRecords(store).load(catalog);
       }
-    }
+    });
   }
 
   private Optional<CatalogRecords> records() {

@@ -99,7 +99,7 @@ public record LiveState(StatementContext context) implements SessionAccess {
   @Override
   public long transactionId() {
     long id = context.transaction.id();
-    store().reserveTransactionIds();
+    IdLimit.reserve(store());
     return id;
   }
 

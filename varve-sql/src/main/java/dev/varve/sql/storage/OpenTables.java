@@ -1,13 +1,10 @@
 package dev.varve.sql.storage;
 
-import dev.varve.kv.KeyRange;
-import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
-import dev.varve.sql.storage.row.Bands;
+import dev.varve.sql.storage.commit.Contributor;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.ModeLock;
 import dev.varve.sql.txn.WriteSet;
@@ -35,6 +32,7 @@ public final class OpenTables {
 
   private final SqlTransaction transaction;
   private Map<Integer, TableRows> tables = Map.of();
+  private boolean hasColumnTable;
 
   OpenTables(SqlTransaction transaction) {
     this.transaction = transaction;
@@ -69,6 +67,7 @@ public final class OpenTables {
     rows.statement = transaction.lastStatement();
     tables = tables.isEmpty() ? new HashMap<>(4) : tables;
     tables.put(table.id(), rows);
+    hasColumnTable |= table.space().columnar();
     return rows;
   }
 
@@ -80,35 +79,26 @@ public final class OpenTables {
     }
   }
 
-  /// Reads what [#writeSeries] will need, so that it does not wait for the disk under the lock.
+  /// Adds the parts of a commit that the changes of these tables need.
+  void addContributors(TransactionCommit commit, List<Contributor> contributors) {
+    if (hasColumnTable || !seriesChanges.isEmpty() || !transaction.interrupts.zoneLags.isEmpty()) {
+      contributors.add(new SeriesWrites(commit, appends));
+    }
+    if (dropsBands()) {
+      contributors.add(new BandDrops(transaction, droppedBands));
+    }
+  }
+
+  /// Reads what the commit will need, so that it does not wait for the disk under the lock.
   void prefetchSeries() {
+    if (!hasColumnTable) {
+      return;
+    }
     for (TableRows rows : tables.values()) {
       if (rows.table.space().columnar() && rows.writes.first() != null) {
         SeriesCommit.prefetch(transaction.store, rows.writes);
       }
     }
-  }
-
-  /// Adds the writes to the column store, whose stored form depends on the latest segments. Returns
-  /// whether retention may be due.
-  boolean writeSeries(WriteBatch batch, Schema schema) {
-    boolean due = false;
-    for (TableRows rows : tables.values()) {
-      Table table = rows.table.space().columnar() ? schema.findTable(rows.table.id()) : null;
-      WriteSet writes =
-          table == null || !table.space().columnar() ? null : transaction.findWrites(table.space());
-      if (table != null && writes != null) {
-        Map<Integer, List<Encoded>> appended =
-            appends == null ? Map.of() : appends.segments(writes);
-        if (!appended.isEmpty()) {
-          writes.space.lastCommit = transaction.store.pipeline.upcoming();
-        }
-        due |=
-            SeriesCommit.write(transaction.store, table, writes, batch, appended)
-                || (writes.hasStagedWrites() && transaction.isStaged());
-      }
-    }
-    return due;
   }
 
   /// Makes the commit delete some bands in the spaces of a table that have bands. The caller keeps
@@ -127,32 +117,6 @@ public final class OpenTables {
     return !droppedBands.isEmpty();
   }
 
-  /// Adds the deletion of those bands to a batch. The caller holds the commit lock.
-  void writeDrops(WriteBatch batch, long commit) {
-    for (Map.Entry<Space, Integer> dropped : droppedBands.entrySet()) {
-      Space space = dropped.getKey();
-      SpaceState state = transaction.state(space);
-      StagedCommit staged = transaction.store.staged.of(space);
-      for (KeyRange keys : Bands.expand(space, Bands.keys(space, Bands.ANY), dropped.getValue())) {
-        batch.deleteRange(state.keyspace, keys);
-        if (staged != null) {
-          staged.supersede(batch, space, keys);
-        }
-      }
-      state.lastCommit = commit;
-    }
-  }
-
-  /// Notes which time series a commit changes in a way that roll-ups show.
-  void noteRollUpChanges(long commit) {
-    seriesChanges.forEach((space, changes) -> {
-      SpaceState state = transaction.store.find(space);
-      if (state != null && state.lastCommit == commit && !changes.keepsRollUps) {
-        state.lastRollUpChange = commit;
-      }
-    });
-  }
-
   /// Keeps other writers out of the tables that were used after a statement.
   void lockUsedAfter(int statement) {
     tables.values().stream()
@@ -167,6 +131,7 @@ public final class OpenTables {
   }
 
   AppendedRows appending(WriteSet writes, int band, boolean series) {
+    hasColumnTable = true;
     if (appends == null) {
       appends = transaction.join(Participant.Role.APPENDS, new Appends(transaction));
     }
@@ -180,12 +145,6 @@ public final class OpenTables {
   void noteReaders(int count) {
     if (appends != null && count == 0) {
       appends.readersEnded();
-    }
-  }
-
-  void validateAppends() {
-    if (appends != null) {
-      appends.validate();
     }
   }
 

@@ -1,12 +1,14 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.commit.Contributor;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// The state that a feature keeps in one transaction. The transaction takes all participants
-/// through the same steps, in the order of their roles.
+/// through the same steps, in the order of their roles. One that is also a [Contributor] takes part
+/// in the commit under its lock.
 ///
 /// @threads the transaction's
 public interface Participant {

@@ -1,6 +1,7 @@
 package dev.varve.sql.storage;
 
 import dev.varve.kv.WriteBatch;
+import dev.varve.sql.storage.commit.Contributor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,6 +75,15 @@ final class Participants {
     for (Participant each : all) {
       if (each != null) {
         step.accept(each);
+      }
+    }
+  }
+
+  /// Adds the participants that are parts of the commit.
+  void addContributors(List<Contributor> contributors) {
+    for (Participant each : all) {
+      if (each instanceof Contributor contributor) {
+        contributors.add(contributor);
       }
     }
   }

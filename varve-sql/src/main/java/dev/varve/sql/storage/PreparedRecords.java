@@ -45,19 +45,18 @@ record PreparedRecords(SqlStore store) {
     return !exist()
         ? List.of()
         : keyspace().entries(KeyRange.prefix(key(HEADER)), Integer.MAX_VALUE).stream()
-            .map(
-                entry ->
-                    TaggedRecord.decode(
-                        entry.value(),
-                        in ->
-                            new Header(
-                                in.number(1),
-                                in.text(2),
-                                in.text(3),
-                                in.integer(4),
-                                in.number(5),
-                                in.number(6),
-                                in.integer(7))))
+            .map(entry ->
+                TaggedRecord.decode(
+                    entry.value(),
+                    in ->
+                        new Header(
+                            in.number(1),
+                            in.text(2),
+                            in.text(3),
+                            in.integer(4),
+                            in.number(5),
+                            in.number(6),
+                            in.integer(7))))
             .toList();
   }
 
@@ -73,15 +72,14 @@ record PreparedRecords(SqlStore store) {
     batch.put(
         keyspace(),
         key(HEADER, h.number()),
-        TaggedRecord.encode(
-            out ->
-                out.number(1, h.number())
-                    .text(2, h.name())
-                    .text(3, h.owner())
-                    .number(4, h.database())
-                    .number(5, h.micros())
-                    .number(6, h.transactionId())
-                    .number(7, h.lastId())));
+        TaggedRecord.encode(out ->
+            out.number(1, h.number())
+                .text(2, h.name())
+                .text(3, h.owner())
+                .number(4, h.database())
+                .number(5, h.micros())
+                .number(6, h.transactionId())
+                .number(7, h.lastId())));
   }
 
   void forEachChunk(Header header, Consumer<byte[]> action) {
@@ -105,7 +103,7 @@ record PreparedRecords(SqlStore store) {
     KeyRange chunks = KeyRange.prefix(key(CHUNK, number));
     try {
       if (!keyspace().entries(chunks, 1).isEmpty()) {
-        store.commitAside(new WriteBatch().deleteRange(keyspace(), chunks).markFreesSpace());
+        store.committer.write(new WriteBatch().deleteRange(keyspace(), chunks).markFreesSpace());
       }
     } catch (VarveException | SqlException _) {
       // The store cannot be written now. The next open deletes them.

@@ -142,7 +142,7 @@ public final class PreparedTransactions {
               DateTimes.micros(Instant.now()),
               transaction.id(),
               store.reserveIds(0));
-      store.reserveTransactionIds();
+      IdLimit.reserve(store);
       PreparedReplay replay = newHolder(header);
       own = admit(new Held(header, replay.transaction, new AtomicBoolean(true)));
       replay.transaction.hold(header.transactionId);
@@ -151,7 +151,7 @@ public final class PreparedTransactions {
           new PreparedImage(
                   transaction,
                   chunk -> {
-                    store.commitAside(records.putChunk(header, count[0]++, chunk));
+                    store.committer.write(records.putChunk(header, count[0]++, chunk));
                     replay.read(chunk);
                   })
               .write();
@@ -193,16 +193,16 @@ public final class PreparedTransactions {
   /// then.
   private void decide(SqlTransaction transaction, Held own, WriteBatch batch) {
     records.putHeader(batch, own.header);
-    synchronized (store) {
-      store.validate(transaction);
+    store.committer.serially(() -> {
+      transaction.validate();
       if (transaction.reads != null
           && validated.stream().anyMatch(transaction.reads::isWrittenBy)) {
         throw transaction.conflict();
       }
       transaction.interrupts.zoneLags.write(store, batch, transaction.schemaOver(store.schema()));
-      store.commitAside(batch);
+      store.committer.write(batch);
       validated.add(own.holder);
-    }
+    });
   }
 
   /// Returns whether a serializable one has read what a transaction writes. The caller holds the
@@ -236,7 +236,7 @@ public final class PreparedTransactions {
       } else {
         WriteBatch batch = new WriteBatch().markFreesSpace();
         records.delete(batch, own.header);
-        store.commitAside(batch);
+        store.committer.write(batch);
         awaitDurable();
       }
     } finally {
@@ -265,7 +265,7 @@ public final class PreparedTransactions {
 
   private void awaitDurable() {
     try {
-      store.lastDurable().join();
+      store.committer.lastDurable().join();
     } catch (CompletionException e) {
       throw new SqlException(
           SqlState.IO_ERROR, "the change may not be durable: " + e.getMessage(), e);
@@ -284,9 +284,9 @@ public final class PreparedTransactions {
   }
 
   private void release(Held own) {
-    synchronized (store) {
+    store.committer.serially(() -> {
       validated.remove(own.holder);
-    }
+    });
     own.holder.close();
   }
 

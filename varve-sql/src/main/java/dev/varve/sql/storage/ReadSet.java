@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 ///
 /// The comparison runs before the commit lock is taken. From then on the ranges are *watched*: each
 /// commit notes those that it may write, and only they are compared again under the lock.
-final class ReadSet {
+final class ReadSet implements CommitWatcher {
   /// Beyond this many ranges, the whole space counts as read.
   private static final int RANGES_MAX = 4096;
 
@@ -73,11 +73,10 @@ final class ReadSet {
   boolean isWrittenBy(SqlTransaction writer) {
     boolean[] found = {false};
     Set<Space> regrouped = regroupedBy(writer);
-    forEach(
-        (space, range) -> {
-          WriteSet set = writer.findWrites(space);
-          found[0] = found[0] || regrouped.contains(space) || (set != null && mayWrite(set, range));
-        });
+    forEach((space, range) -> {
+      WriteSet set = writer.findWrites(space);
+      found[0] = found[0] || regrouped.contains(space) || (set != null && mayWrite(set, range));
+    });
     return found[0];
   }
 
@@ -133,38 +132,38 @@ final class ReadSet {
   boolean watch(SqlStore store, ReadView view) {
     Map<Space, List<KeyRange>> copy = new HashMap<>();
     ranges.forEach((space, known) -> copy.put(space, List.copyOf(known)));
-    synchronized (store) {
+    store.committer.serially(() -> {
       watched = copy;
       written.clear();
-      store.watchedReads.add(this);
+      store.watchers.add(this);
       awaitWriters(store);
-    }
+    });
     return compare(store, view, ranges, Long.MAX_VALUE);
   }
 
-  void noteWrites(SqlTransaction writer) {
+  @Override
+  public void noteWrites(SqlTransaction writer) {
     if (writer.reads == this) {
       return;
     }
-    watched.forEach(
-        (space, known) -> {
-          WriteSet set = writer.findWrites(space);
-          for (int i = 0; set != null && i < known.size(); i++) {
-            if (mayWrite(set, known.get(i))) {
-              written.computeIfAbsent(space, _ -> new HashSet<>()).add(known.get(i));
-            }
-          }
-        });
+    watched.forEach((space, known) -> {
+      WriteSet set = writer.findWrites(space);
+      for (int i = 0; set != null && i < known.size(); i++) {
+        if (mayWrite(set, known.get(i))) {
+          written.computeIfAbsent(space, _ -> new HashSet<>()).add(known.get(i));
+        }
+      }
+    });
   }
 
-  /// Notes a write to unknown keys.
-  void noteWrites(Space space) {
+  @Override
+  public void noteWrites(Space space) {
     written.put(space, new HashSet<>(watched.getOrDefault(space, List.of())));
   }
 
   /// Completes [#watch] under the commit lock.
   boolean isUnchanged(SqlStore store, ReadView view) {
-    if (!store.watchedReads.contains(this)) {
+    if (!store.watchers.contains(this)) {
       return watch(store, view);
     }
     awaitWriters(store);
@@ -172,15 +171,14 @@ final class ReadSet {
   }
 
   private void awaitWriters(SqlStore store) {
-    ranges.forEach(
-        (space, known) -> {
-          SpaceState state = store.find(space);
-          if (state != null
-              && state.lastCommit > store.commits()
-              && (whole.contains(space) || store.pipeline.mayWrite(known))) {
-            store.pipeline.drain();
-          }
-        });
+    ranges.forEach((space, known) -> {
+      SpaceState state = store.find(space);
+      if (state != null
+          && state.lastCommit > store.committer.visible()
+          && (whole.contains(space) || store.committer.mayWrite(known))) {
+        store.committer.awaitStored();
+      }
+    });
   }
 
   private boolean compare(

@@ -51,7 +51,7 @@ public final class RowVersions {
       ReadView view, SpaceState state, byte[] key, boolean countsEqualValues) {
     Space space = state.space;
     // Writes move only toward their keyspace, so this order never misses one.
-    boolean stored = !space.columnar() && store.pipeline.pending().isEmpty();
+    boolean stored = !space.columnar() && store.committer.pending().isEmpty();
     StagedCommit staged = store.staged.of(space);
     if (staged != null
         && staged != view.staged.get(space)

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -107,10 +108,7 @@ final class SegmentMerges {
 
   private void step(Band band, Request request) {
     Space space = band.space;
-    ReadView snapshot;
-    synchronized (store) {
-      snapshot = store.view();
-    }
+    ReadView snapshot = store.committer.computeSerially(store::view);
     try {
       Table table = StagedCommit.tableOf(snapshot.schema, space);
       SpaceState state = store.find(space);
@@ -220,19 +218,24 @@ final class SegmentMerges {
             uploads.add(segment.number());
             merged.add(store.columns.uploads.upload(view.space, segment, table));
           });
-      WriteBatch batch;
-      synchronized (store) {
-        batch = store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
-        if (batch == null) {
-          return;
-        }
-        store.deferThrottling(batch);
-        store.commitAside(batch);
-      }
-      store.throttle(batch);
+      store
+          .committer
+          .computeSerially(() -> commit(table, view, run, merged))
+          .ifPresent(store.committer::throttle);
     } finally {
       uploads.forEach(number -> store.columns.uploads.abandon(view.space, number));
     }
+  }
+
+  /// Returns the batch that it has written, unless the table or the segments have changed.
+  private Optional<WriteBatch> commit(Table table, SeriesView view, Run run, List<Encoded> merged) {
+    WriteBatch batch =
+        store.schema().findTable(table.id()) == table ? replace(view, run, merged) : null;
+    if (batch != null) {
+      store.committer.deferThrottling(batch);
+      store.committer.write(batch);
+    }
+    return Optional.ofNullable(batch);
   }
 
   /// Returns the batch that replaces the segments, or null if they have changed.

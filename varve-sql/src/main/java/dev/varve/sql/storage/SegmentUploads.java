@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.storage.column.SegmentEncoder.Encoded;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Threshold;
@@ -97,7 +98,7 @@ final class SegmentUploads {
   }
 
   private void commit(WriteBatch batch) {
-    CommitAdditions.without(() -> store.commitAside(batch));
+    CommitAdditions.without(() -> store.committer.write(batch));
   }
 
   /// Returns false if the store wants the entries in its log after all.

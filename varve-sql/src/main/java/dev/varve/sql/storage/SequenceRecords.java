@@ -94,12 +94,11 @@ public record SequenceRecords(SqlStore store) {
   }
 
   /// Adds a transaction's unwritten positions to its batch or to its tables' counters, under the
-  /// commit lock. The caller passes the result to [#applied].
+  /// commit lock. Returns those positions.
   ///
   /// @param dropped the spaces whose counters the commit deletes
   List<SequenceCounter.Stored> put(
       WriteBatch batch, SqlTransaction transaction, Schema schema, Set<Space> dropped) {
-    transaction.counted().forEach(table -> SpaceState.of(table).newPosition = null);
     for (Space space : dropped) {
       SequenceCounter.Stored carried = store.open(space).position;
       if (carried != null
@@ -153,7 +152,8 @@ public record SequenceRecords(SqlStore store) {
   }
 
   private void put(WriteBatch batch, SequenceCounter.Stored record) {
-    new CatalogRecords(store.catalog().keyspace)
+    store
+        .records()
         .putCounters(
             batch,
             record.counter().sequence().space(),
@@ -161,16 +161,6 @@ public record SequenceRecords(SqlStore store) {
             record.called() ? 1 : 0,
             record.last(),
             null);
-  }
-
-  static void applied(SqlTransaction transaction, List<SequenceCounter.Stored> records) {
-    for (int i = 0; !records.isEmpty() && i < transaction.counted().size(); i++) {
-      SpaceState table = SpaceState.of(transaction.counted().get(i));
-      table.position = table.positionAfterCommit();
-    }
-    for (int i = 0; i < records.size(); i++) {
-      records.get(i).counter().written(records.get(i).step());
-    }
   }
 
   private static boolean isIn(Schema schema, SequenceCounter counter) {
@@ -185,27 +175,28 @@ public record SequenceRecords(SqlStore store) {
     if (counter.isDurable() || !isIn(store.schema(), counter)) {
       return;
     }
-    CompletableFuture<Void> synced;
-    long step;
-    synchronized (store) {
-      SequenceCounter.Stored record =
-          !isIn(store.schema(), counter) ? null : reserve ? counter.reserve() : counter.unwritten();
-      if (record != null) {
-        WriteBatch batch = new WriteBatch();
-        put(batch, record);
-        store.commitAside(batch);
-        counter.written(record.step());
-      }
-      synced = store.lastDurable();
-      step = counter.written();
-    }
+    Written written = store.committer.computeSerially(() -> write(counter, reserve));
     try {
-      synced.join();
+      written.durable.join();
     } catch (CompletionException e) {
       throw new SqlException(
           SqlState.IO_ERROR, "the position of a sequence may not be durable: " + e.getMessage(), e);
     }
-    counter.durable(step);
+    counter.durable(written.step);
+  }
+
+  private record Written(long step, CompletableFuture<Void> durable) {}
+
+  private Written write(SequenceCounter counter, boolean reserve) {
+    SequenceCounter.Stored record =
+        !isIn(store.schema(), counter) ? null : reserve ? counter.reserve() : counter.unwritten();
+    if (record != null) {
+      WriteBatch batch = new WriteBatch();
+      put(batch, record);
+      store.committer.write(batch);
+      counter.written(record.step());
+    }
+    return new Written(counter.written(), store.committer.lastDurable());
   }
 
   /// Stores exact positions, so that a store that closes normally skips no values.

@@ -10,6 +10,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
+import dev.varve.sql.storage.commit.Committer;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
@@ -85,7 +86,7 @@ public final class SpaceState extends SharedSpace {
 
   private final StagedCommits staged;
   private final BorrowedSpaces borrowed;
-  private final SubmittedCommits pipeline;
+  private final Committer committer;
 
   /// The first rows of the id ranges that transactions are [appending][AppendedRows] in.
   final NavigableSet<SeriesKey> fences = new ConcurrentSkipListSet<>(SeriesKey.ORDER);
@@ -101,7 +102,7 @@ public final class SpaceState extends SharedSpace {
     super(space, keyspace);
     staged = store.staged;
     borrowed = store.borrowed;
-    pipeline = store.pipeline;
+    committer = store.committer;
     series =
         space.columnar()
             ? new SeriesView(store.columns, space, borrowed.latest(space, keyspace), false)
@@ -223,7 +224,7 @@ public final class SpaceState extends SharedSpace {
   @Override
   protected KeyspaceView latest() {
     return borrowed.current.of(space.id()) == null
-        ? pipeline.latest(keyspace)
+        ? committer.latest(keyspace)
         : borrowed.latest(space, keyspace);
   }
 

@@ -6,7 +6,6 @@ import dev.varve.kv.Isolation;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.Store;
-import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Entry;
@@ -20,7 +19,7 @@ import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.storage.commit.Committer;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
@@ -33,13 +32,11 @@ import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -81,14 +78,10 @@ public final class SqlStore {
   /// The number of tables that `ANALYZE` has read.
   public final AtomicInteger analyses = new AtomicInteger();
 
-  final SubmittedCommits pipeline;
+  public final Committer committer;
   final RowVersions versions;
 
-  /// Guarded by the commit lock.
-  final List<ChangedRows> followedTables = new ArrayList<>();
-
-  /// The reads of committing transactions, to which each commit reports its writes.
-  final Set<ReadSet> watchedReads = ConcurrentHashMap.newKeySet();
+  final Set<CommitWatcher> watchers = ConcurrentHashMap.newKeySet();
 
   public final PreparedTransactions prepared = new PreparedTransactions(this);
 
@@ -117,8 +110,6 @@ public final class SqlStore {
   private volatile Schema schema = new Schema(Catalog.initial(), SearchPath.PUBLIC);
   private @Nullable Supplier<SystemRows> systemSources;
   private volatile @Nullable SystemRows systemRows;
-  private volatile boolean changingSchema;
-  private CompletableFuture<Void> lastDurable = CompletableFuture.completedFuture(null);
 
   /// Loads the catalog. Nothing is written until the first schema change.
   public SqlStore(
@@ -129,7 +120,7 @@ public final class SqlStore {
     tuning = storage.tuning();
     unsynced = new UnsyncedCommits(tuning);
     this.compiler = compiler;
-    pipeline = new SubmittedCommits(storage);
+    committer = new Committer(storage, unsynced, borrowed::prepare);
     memory = storage.memory();
     columns = new ColumnStore(this);
     staged = new StagedCommits(this);
@@ -205,7 +196,7 @@ public final class SqlStore {
   }
 
   /// Uses other forms of some entries without storing them. It must precede the first session.
-  public synchronized void assume(List<Entry> entries) {
+  public void assume(List<Entry> entries) {
     Catalog catalog = schema.catalog();
     for (Entry entry : entries) {
       catalog = catalog.with(entry.id(), entry);
@@ -275,6 +266,11 @@ public final class SqlStore {
     return schema;
   }
 
+  /// Replaces the committed schema, under the commit lock.
+  void publish(Schema committed) {
+    schema = committed;
+  }
+
   /// Returns the open sessions.
   public Activities activities() {
     return activities;
@@ -310,14 +306,7 @@ public final class SqlStore {
   /// Waits until no crash can undo what a session with a caller has read since the last call.
   public void awaitDurable(Interrupts session) {
     if (session.observed > session.confirmed) {
-      if (session.observed > commits()) {
-        synchronized (this) {
-          // That commit held the lock until it was applied, or is durable once it is visible.
-          session.observed = Math.min(session.observed, commits());
-        }
-      }
-      unsynced.await(session.observed);
-      session.confirmed = session.observed;
+      session.confirmed = session.observed = committer.awaitDurable(session.observed);
     }
   }
 
@@ -364,77 +353,18 @@ public final class SqlStore {
     features.forEach(Feature::maintain);
   }
 
-  /// Applies a write to a derived index's own data.
-  synchronized void commitDerived(Space space, WriteBatch batch) {
-    long number = pipeline.upcoming();
-    open(space).lastCommit = number;
-    watchedReads.forEach(reads -> reads.noteWrites(space));
-    try {
-      commitUnawaited(batch);
-    } finally {
-      pipeline.ended(number);
-    }
-  }
-
   /// Applies a small write that no query reads, unless the table has changed.
   public boolean commitFor(Table table, WriteBatch batch) {
-    deferThrottling(batch);
-    synchronized (this) {
-      if (schema.findTable(table.id()) != table) {
-        return false;
-      }
-      commitUnawaited(batch.markFreesSpace());
-    }
-    throttle(batch);
-    return true;
-  }
-
-  /// Applies a write that belongs to no transaction and that no snapshot reads.
-  public void commitAside(WriteBatch batch) {
-    boolean nested = Thread.holdsLock(this);
-    if (!nested) {
-      deferThrottling(batch);
-    }
-    synchronized (this) {
-      commitUnawaited(batch);
-    }
-    if (!nested) {
-      throttle(batch);
-    }
-  }
-
-  /// Keeps a writer that outpaces the disk from waiting under the commit lock, where it would hold
-  /// up all other writers and a server's readers. The caller must then call [#throttle].
-  void deferThrottling(WriteBatch batch) {
-    if (storage.isLocal()) {
-      batch.deferThrottling();
-    }
-  }
-
-  /// Waits for the delay that a written batch has deferred. Call it without the commit lock.
-  void throttle(WriteBatch batch) {
-    storage.store().throttle(batch);
-  }
-
-  /// Like [#commitAside], for a batch that is built under the commit lock. It shares its round of
-  /// replication with other commits, and is durable on return.
-  public void commitRecords(Supplier<WriteBatch> batch) {
-    CompletableFuture<Void> durable;
-    synchronized (this) {
-      durable =
-          storage.mayPipeline() ? storage.submit(batch.get()) : storage.commit(batch.get(), false);
-    }
-    SubmittedCommits.await(durable);
-  }
-
-  /// The caller may not wait for this write. Copying the future starts a sync in the background.
-  private void commitUnawaited(WriteBatch batch) {
-    lastDurable = storage.commit(borrowed.prepare(batch), false).copy();
-  }
-
-  /// Returns a future that completes when all applied commits are durable.
-  synchronized CompletableFuture<Void> lastDurable() {
-    return lastDurable;
+    boolean[] current = {false};
+    committer.throttled(
+        batch,
+        () -> {
+          current[0] = schema.findTable(table.id()) == table;
+          if (current[0]) {
+            committer.write(batch.markFreesSpace());
+          }
+        });
+    return current[0];
   }
 
   IndexKind indexKind(Index index) {
@@ -471,7 +401,7 @@ public final class SqlStore {
   public KeyspaceView latest(Space space) {
     Keyspace keyspace = keyspace(space.engine());
     return borrowed.current.of(space.id()) == null
-        ? pipeline.latest(keyspace)
+        ? committer.latest(keyspace)
         : borrowed.latest(space, keyspace);
   }
 
@@ -495,6 +425,15 @@ public final class SqlStore {
         ? known
         : spaces.computeIfAbsent(
             CATALOG, _ -> new SpaceState(this, CATALOG, keyspace(CatalogRecords.NAME)));
+  }
+
+  /// Returns the stored catalog and counters.
+  CatalogRecords records() {
+    return new CatalogRecords(catalog().keyspace);
+  }
+
+  int lastId() {
+    return lastId.get();
   }
 
   /// Keeps [#nextId] from returning an id up to this one, and returns the last that is taken.
@@ -526,10 +465,6 @@ public final class SqlStore {
     return found;
   }
 
-  public long commits() {
-    return pipeline.visible();
-  }
-
   /// Takes a snapshot. This waits only while a schema change or a staged commit is being decided.
   public ReadView view() {
     if (followed != null) {
@@ -539,15 +474,13 @@ public final class SqlStore {
     if (view != null) {
       return view;
     }
-    synchronized (this) {
-      return view();
-    }
+    return committer.computeSerially(this::view);
   }
 
   /// Like [#view] on a leader, but returns null instead of waiting.
   public @Nullable ReadView tryView() {
     ReadView view = snapshot();
-    if (!changingSchema && view.schema == schema && view.staged == staged.pending) {
+    if (!committer.excludesSnapshots() && view.schema == schema && view.staged == staged.pending) {
       return view;
     }
     view.release();
@@ -556,25 +489,12 @@ public final class SqlStore {
 
   private ReadView snapshot() {
     return new ReadView(
-        this, schema, commits(), staged.pending, pipeline.pending(), storage.store().snapshot());
-  }
-
-  /// Reads what a transaction's dropped spaces need, so that the commit lock is held only briefly.
-  void prepareDrops(Schema own) {
-    Catalog committed = schema.catalog();
-    WriteBatch drops = new WriteBatch();
-    for (Space space : unused(own.catalog().onto(committed).changesSince(committed), Set.of())) {
-      drops.deleteRange(keyspace(space.engine()), Keys.all(space));
-    }
-    storage.store().prefetch(drops);
-  }
-
-  /// Returns the spaces that the changes drop, and those of `created` that they do not use.
-  private Set<Space> unused(List<Catalog.Change> changes, Set<Space> created) {
-    Set<Space> unused = new HashSet<>(created);
-    changes.forEach(change -> unused.addAll(spacesOf(change.before())));
-    changes.forEach(change -> spacesOf(change.after()).forEach(unused::remove));
-    return withPieces(unused);
+        this,
+        schema,
+        committer.visible(),
+        staged.pending,
+        committer.pending(),
+        storage.store().snapshot());
   }
 
   Set<Space> withPieces(Set<Space> some) {
@@ -592,247 +512,11 @@ public final class SqlStore {
     return PieceReference.isPossibleIn(rows) && spaces.containsKey(PieceReference.spaceOf(rows));
   }
 
-  private static List<Space> spacesOf(@Nullable Entry entry) {
-    return entry == null ? List.of() : entry.definition().spaces();
-  }
-
   /// Forgets spaces that were dropped, or created by a transaction that rolled back.
   void forget(Set<Space> unused) {
     if (!unused.isEmpty()) {
       withPieces(unused).forEach(spaces::remove);
       unused.forEach(versions::forget);
-    }
-  }
-
-  /// Throws if a serializable transaction's reads are outdated.
-  public void validate(SqlTransaction transaction) {
-    transaction.watchReads();
-    synchronized (this) {
-      pipeline.drain();
-      transaction.validateReads();
-    }
-  }
-
-  /// Waits until the batches of all commits are stored or have failed.
-  public synchronized void awaitStored() {
-    pipeline.drain();
-  }
-
-  /// Waits for the commit that holds the lock.
-  public synchronized void awaitCommitLock() {}
-
-  /// Validates a transaction and applies its batch, adding counters and catalog changes.
-  ///
-  /// @param decision the transaction's staged writes, if the batch does not hold them
-  CompletableFuture<Void> commit(
-      SqlTransaction transaction,
-      WriteBatch batch,
-      List<WriteSet.Node> lastWrites,
-      @Nullable Schema own,
-      @Nullable StagedCommit decision) {
-    try {
-      if (transaction.gate != null) {
-        transaction.gate.written(batch);
-      }
-      if (own == null && decision == null) {
-        awaitDiskSpace(transaction, batch);
-      }
-      storage.store().prefetch(batch);
-      deferThrottling(batch);
-      CompletableFuture<Void> durable;
-      boolean pipelined;
-      synchronized (this) {
-        pipelined =
-            decision == null
-                && transaction.intent() != CommitGate.Intent.BATCH
-                && pipeline.admits(transaction);
-        if (!pipelined) {
-          pipeline.drain();
-        }
-        try {
-          durable = decide(transaction, batch, lastWrites, own, decision, pipelined);
-        } catch (RuntimeException | Error e) {
-          // An intent may depend on the commit lock.
-          reportFailure(transaction, e);
-          throw e;
-        }
-      }
-      if (pipelined) {
-        SubmittedCommits.await(durable);
-      } else if (decision == null) {
-        // A staged commit's caller holds the lock, and the steps that follow are throttled.
-        throttle(batch);
-      }
-      return durable;
-    } catch (RuntimeException | Error e) {
-      reportFailure(transaction, e);
-      throw e;
-    }
-  }
-
-  /// Under the commit lock, this wait would hold up deletes and a server's readers for seconds.
-  private void awaitDiskSpace(SqlTransaction transaction, WriteBatch batch) {
-    if (storage.isLocal()
-        && transaction.gate == null
-        && !transaction.usesReserve
-        && !batch.freesSpace()
-        && !Removals.mayUseReserve(transaction, List.of())) {
-      storage.store().awaitDiskSpace(batch.byteSize());
-    }
-  }
-
-  private static void reportFailure(SqlTransaction transaction, Throwable cause) {
-    if (transaction.gate != null) {
-      transaction.gate.failed(cause);
-    }
-  }
-
-  private synchronized CompletableFuture<Void> decide(
-      SqlTransaction transaction,
-      WriteBatch batch,
-      List<WriteSet.Node> lastWrites,
-      @Nullable Schema own,
-      @Nullable StagedCommit decision,
-      boolean pipelined) {
-    if (transaction.intent() != CommitGate.Intent.KEYS) {
-      transaction.validateReads();
-    }
-    transaction.tables.validateAppends();
-    Catalog merged = own == null ? null : own.catalog().onto(schema.catalog());
-    List<Catalog.Change> changes =
-        merged == null ? List.of() : merged.changesSince(schema.catalog());
-    Schema changed = merged == null ? null : new Schema(merged.committed(), SearchPath.PUBLIC);
-    Set<Space> unused = changed == null ? Set.of() : unused(changes, transaction.obsolete);
-    transaction.interrupts.zoneLags.write(this, batch, changed == null ? schema : changed);
-    transaction.retentionDue |=
-        transaction.tables.writeSeries(batch, changed == null ? schema : changed);
-    CatalogRecords catalog = new CatalogRecords(catalog().keyspace);
-    long number = pipeline.upcoming();
-    for (WriteSet.Node last : lastWrites) {
-      last.set.space.lastCommit = number;
-      last.set.space.raiseCeiling(last.key);
-    }
-    if (transaction.tables.dropsBands()) {
-      transaction.tables.writeDrops(batch, number);
-    }
-    List<SequenceCounter.Stored> positions =
-        new SequenceRecords(this)
-            .put(batch, transaction, changed == null ? schema : changed, unused);
-    for (WriteSet writes : transaction.counted()) {
-      catalog.putCounters(batch, writes);
-    }
-    long idLimit = putIdLimit(batch);
-    if (changed != null) {
-      catalog.putChanges(batch, changed.catalog(), changes, lastId.get());
-      changes.forEach(change -> ReadSet.noteRegrouping(this, change, number));
-    }
-    Feature.Commit commit =
-        new Feature.Commit(
-            transaction, batch, changed == null ? schema : changed, changes, decision);
-    for (Feature feature : features) {
-      feature.committing(commit);
-    }
-    for (Space dropped : unused) {
-      borrowed.drop(batch, dropped);
-      catalog.deleteCounters(batch, dropped);
-      open(dropped).lastCommit = number;
-      open(dropped).lastRollUpChange = number;
-    }
-
-    staged.supersede(batch, transaction.writeSets(), unused);
-    if (decision != null) {
-      for (Space space : decision.spaces) {
-        open(space).lastCommit = number;
-        open(space).wasStaged = true;
-      }
-      unused.forEach(dropped -> decision.supersede(batch, dropped));
-      catalog.putStaged(batch, decision);
-    }
-    transaction.tables.noteRollUpChanges(number);
-    if (transaction.usesReserve
-        || (decision != null
-            ? transaction.onlyRemoves()
-            : !transaction.tables.hasAppended() && Removals.mayUseReserve(transaction, changes))) {
-      batch.markFreesSpace();
-    }
-    var _ = borrowed.prepare(batch);
-    unsynced.starting(
-        number,
-        transaction.written(),
-        changed != null
-            || decision != null
-            || transaction.tables.hasAppended()
-            || transaction.bulkWrites() > 0);
-    versions.committing(transaction, number);
-    for (int i = 0; i < followedTables.size(); i++) {
-      followedTables.get(i).committing(transaction);
-    }
-    if (!watchedReads.isEmpty()) {
-      watchedReads.forEach(reads -> reads.noteWrites(transaction));
-    }
-    lastWrites.clear();
-    transaction.submit();
-    CompletableFuture<Void> flight = null;
-    try {
-      if (transaction.gate != null) {
-        transaction.gate.finished(batch);
-      }
-      changingSchema = changed != null || decision != null;
-      flight = pipelined ? pipeline.submit(number, batch, transaction) : null;
-      CompletableFuture<Void> durable = flight;
-      if (durable == null) {
-        boolean alone = changed == null && writers.get() == 1 && lastDurable.isDone();
-        durable = Removals.commit(storage, batch, alone);
-        unsynced.applied(number, durable);
-      }
-      lastDurable = durable;
-      SequenceRecords.applied(transaction, positions);
-      ids.stored(idLimit);
-      for (WriteSet writes : transaction.counted()) {
-        writes.space.rows += writes.rowDelta;
-      }
-      if (changed != null) {
-        schema = changed;
-        transaction.obsolete = unused;
-      }
-      return durable;
-    } catch (StoreFailedException e) {
-      // The batch may be visible although its sync failed.
-      unsynced.applied(number, CompletableFuture.failedFuture(e));
-      throw e;
-    } finally {
-      if (decision != null && catalog.hasStaged(decision.writes.id())) {
-        staged.publish(decision);
-      }
-      if (flight == null) {
-        pipeline.ended(number);
-      }
-      changingSchema = false;
-    }
-  }
-
-  /// Adds the limit of the transaction ids to a batch and returns it, or else 0.
-  private long putIdLimit(WriteBatch batch) {
-    long limit = ids.dueLimit();
-    if (limit == 0) {
-      return 0;
-    }
-    new CatalogRecords(catalog().keyspace).putTransactionLimit(batch, limit);
-    return limit;
-  }
-
-  /// Keeps a reopened store from repeating the ids so far, even if their transactions never commit.
-  void reserveTransactionIds() {
-    if (ids.dueLimit() != 0 && !isReadOnly()) {
-      synchronized (this) {
-        WriteBatch batch = new WriteBatch().markFreesSpace();
-        long limit = putIdLimit(batch);
-        if (limit != 0) {
-          commitAside(batch);
-          ids.stored(limit);
-        }
-      }
-      lastDurable().join();
     }
   }
 

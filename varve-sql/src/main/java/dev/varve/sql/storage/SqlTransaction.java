@@ -14,6 +14,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.commit.CommitGate;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.txn.AdvisoryLocks;
@@ -261,7 +262,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         && reserved() <= KEYED_BYTES_MAX
         && sequences.isEmpty()
         && !participants.any(Participant::hasChanges)
-        && SubmittedCommits.followsFromKeys(this)
+        && TransactionCommit.followsFromKeys(this)
         && store.tuning.allows(Shortcut.KEYED_INTENTS);
   }
 
@@ -541,7 +542,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     ShardWork.Source shards = store.shards;
     if (view == null
         || (!hasFixedSnapshot()
-            && (view.commit != store.commits() || (shards != null && shards.isSharded())))) {
+            && (view.commit != store.committer.visible()
+                || (shards != null && shards.isSharded())))) {
       replaceView(shards != null ? shards.view(this) : store.view());
     }
     return requireNonNull(view);
@@ -750,6 +752,15 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() * share;
   }
 
+  /// Throws if the transaction is serializable and its reads are outdated.
+  public void validate() {
+    watchReads();
+    store.committer.serially(() -> {
+      store.committer.awaitStored();
+      validateReads();
+    });
+  }
+
   /// Does the reading for [#validateReads] before the commit lock is taken.
   void watchReads() {
     if (reads != null && view != null && !reads.watch(store, view)) {
@@ -870,7 +881,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       }
       if (changedSchema != null) {
         var _ = id();
-        store.prepareDrops(changedSchema);
+        SchemaCommit.prefetchDrops(store, changedSchema);
       }
       participants.forEach(Participant::prepare);
       tables.prefetchSeries();
@@ -935,7 +946,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         return commitStaged(false);
       }
       WriteBatch batch = participants.newBatch();
-      return store.commit(this, batch, addWrites(batch), changedSchema, null);
+      return new TransactionCommit(this, batch, addWrites(batch), null).run();
     } catch (LimitException e) {
       // Several batches may pass where one is too large, or changes too many leaves.
       long divisible =
@@ -1046,7 +1057,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       exports.forEach(store.exportedSnapshots::remove);
     }
     if (reads != null) {
-      store.watchedReads.remove(reads);
+      store.watchers.remove(reads);
     }
     if (id != 0) {
       store.ids.end(id, submitted || succeeded);

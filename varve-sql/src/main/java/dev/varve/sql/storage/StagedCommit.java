@@ -164,14 +164,16 @@ public final class StagedCommit {
   /// Returns the last key that was moved, or null if the space has no more.
   private byte @Nullable [] move(SpaceState state) {
     state.findCeiling();
-    long seen = store.commits();
-    Step step = new Step(state);
-    synchronized (store) {
-      // Another transaction may have replaced some of these writes.
-      step = state.lastCommit > seen ? new Step(state) : step;
-      step.commit();
-    }
-    store.throttle(step.batch);
+    long seen = store.committer.visible();
+    Step read = new Step(state);
+    Step step =
+        store.committer.computeSerially(() -> {
+          // Another transaction may have replaced some of these writes.
+          Step current = state.lastCommit > seen ? new Step(state) : read;
+          current.commit();
+          return current;
+        });
+    store.committer.throttle(step.batch);
     return step.last;
   }
 
@@ -247,8 +249,8 @@ public final class StagedCommit {
         state.raiseCeiling(last);
       }
       if (!batch.isEmpty()) {
-        store.deferThrottling(batch);
-        store.commitAside(grows ? batch : batch.markFreesSpace());
+        store.committer.deferThrottling(batch);
+        store.committer.write(grows ? batch : batch.markFreesSpace());
       }
       undeletedBytes = undeleted;
     }

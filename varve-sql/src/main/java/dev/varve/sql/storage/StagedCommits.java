@@ -11,6 +11,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.StagedWrites;
@@ -163,7 +164,7 @@ public final class StagedCommits {
   }
 
   private void commitAside(WriteBatch batch) {
-    CommitAdditions.without(() -> store.commitAside(batch));
+    CommitAdditions.without(() -> store.committer.write(batch));
   }
 
   /// Commits a transaction whose writes are staged or in the batch. The caller then
@@ -176,7 +177,7 @@ public final class StagedCommits {
             .sorted(Comparator.comparingInt(set -> set.space.space.id()))
             .toList();
     if (sets.isEmpty()) {
-      return store.commit(transaction, batch, lastWrites, transaction.changedSchema, null);
+      return new TransactionCommit(transaction, batch, lastWrites, null).run();
     }
     if (!transaction.onlyRemoves()) {
       requireCapacity(sets);
@@ -184,16 +185,21 @@ public final class StagedCommits {
     List<Space> spaces = sets.stream().map(set -> set.space.space).toList();
     StagedCommit commit = new StagedCommit(store, store.keyspace(KEYSPACE), spill.writes, spaces);
     while (true) {
-      StagedCommit earlier;
-      synchronized (store) {
-        // A space has the staged writes of one commit at a time.
-        earlier = spaces.stream().map(pending::get).filter(Objects::nonNull).findAny().orElse(null);
-        if (earlier == null) {
-          return store.commit(transaction, batch, lastWrites, transaction.changedSchema, commit);
-        }
+      // A space has the staged writes of one commit at a time.
+      CompletableFuture<Void> durable =
+          store.committer.<@Nullable CompletableFuture<Void>>computeSerially(() ->
+              pendingIn(spaces).isEmpty()
+                  ? new TransactionCommit(transaction, batch, lastWrites, commit).run()
+                  : null);
+      if (durable != null) {
+        return durable;
       }
-      apply(earlier, transaction.interrupts);
+      pendingIn(spaces).ifPresent(earlier -> apply(earlier, transaction.interrupts));
     }
+  }
+
+  private Optional<StagedCommit> pendingIn(List<Space> spaces) {
+    return spaces.stream().map(pending::get).filter(Objects::nonNull).findAny();
   }
 
   /// After the decision it would be too late to find that the writes do not fit.
@@ -293,17 +299,17 @@ public final class StagedCommits {
 
   private void remove(StagedCommit commit) {
     WriteBatch batch = new WriteBatch().markFreesSpace();
-    store.deferThrottling(batch);
-    synchronized (store) {
-      Map<Space, StagedCommit> rest = new HashMap<>(pending);
-      if (rest.values().removeIf(each -> each == commit)) {
-        batch.deleteRange(commit.staging, commit.writes.all());
-        new CatalogRecords(store.catalog().keyspace).deleteStaged(batch, commit.writes.id());
-        store.commitAside(batch);
-        pending = rest;
-      }
-    }
-    store.throttle(batch);
+    store.committer.throttled(
+        batch,
+        () -> {
+          Map<Space, StagedCommit> rest = new HashMap<>(pending);
+          if (rest.values().removeIf(each -> each == commit)) {
+            batch.deleteRange(commit.staging, commit.writes.all());
+            store.records().deleteStaged(batch, commit.writes.id());
+            store.committer.write(batch);
+            pending = rest;
+          }
+        });
   }
 
   private void drop(Keyspace staging, KeyRange entries) {

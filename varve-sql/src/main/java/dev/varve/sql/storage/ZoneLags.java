@@ -86,6 +86,6 @@ public final class ZoneLags {
   }
 
   private static CatalogRecords records(SqlStore store) {
-    return new CatalogRecords(store.catalog().keyspace);
+    return store.records();
   }
 }

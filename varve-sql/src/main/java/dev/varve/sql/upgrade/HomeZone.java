@@ -29,7 +29,7 @@ public final class HomeZone {
     try {
       WriteBatch batch = new WriteBatch().markFreesSpace();
       records.putZone(batch, former);
-      store.commitAside(batch);
+      store.committer.write(batch);
     } catch (SqlException | VarveException _) {
       // A store that cannot be written can still be read. The next session tries again.
     }

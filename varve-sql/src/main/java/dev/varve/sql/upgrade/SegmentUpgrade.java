@@ -61,7 +61,7 @@ final class SegmentUpgrade {
   private static void replace(SqlStore store, Space space, List<Replacement> segments) {
     Keyspace keyspace = store.keyspace(space.engine());
     WriteBatch batch = new WriteBatch().markFreesSpace();
-    synchronized (store) {
+    store.committer.serially(() -> {
       SeriesView view = latest(store, space);
       long size = view.size();
       for (Replacement each : segments) {
@@ -72,8 +72,9 @@ final class SegmentUpgrade {
         }
       }
       if (batch.size() > 0) {
-        store.commitAside(batch.put(keyspace, view.sizeKey, view.sizeValue(size, view.sizeKey)));
+        store.committer.write(
+            batch.put(keyspace, view.sizeKey, view.sizeValue(size, view.sizeKey)));
       }
-    }
+    });
   }
 }

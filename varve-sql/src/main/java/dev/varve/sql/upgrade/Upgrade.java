@@ -95,7 +95,7 @@ public final class Upgrade implements OlderFormats {
         if (complete == number - 1) {
           WriteBatch batch = new WriteBatch().markFreesSpace();
           records.putUpgrades(batch, number);
-          store.commitAside(batch);
+          store.committer.write(batch);
           complete = number;
         }
       } catch (SqlException | VarveException e) {

@@ -134,9 +134,9 @@ class BorrowedTablesTest {
   }
 
   private boolean fillStep(Borrowing borrowing) {
-    synchronized (tables) {
+    return tables.committer.computeSerially(() -> {
       return tables.borrowed.filler().step(borrowing);
-    }
+    });
   }
 
   private void fillAll() {

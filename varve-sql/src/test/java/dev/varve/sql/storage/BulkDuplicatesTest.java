@@ -11,6 +11,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ToolSession;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;

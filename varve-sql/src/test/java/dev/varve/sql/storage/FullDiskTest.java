@@ -15,6 +15,7 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Scripts;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.commit.RangeDeletes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.nio.file.Path;
@@ -209,7 +210,7 @@ class FullDiskTest {
             actual.delete(ranged, bytes);
           }
         }
-        WriteBatch shorter = Removals.withRanges(actual);
+        WriteBatch shorter = RangeDeletes.withRanges(actual);
         saved += actual.size() - shorter.size();
         store.write(expected);
         store.write(shorter);

@@ -8,6 +8,7 @@ import dev.varve.kv.VarveException;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.commit.Contributor;
 import dev.varve.sql.type.Point;
 import dev.varve.sql.type.time.DateTimes;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The records of one transaction. Full chunks go to their final place at once, and the commit adds
 /// the rest, so a transaction of any size holds one chunk in memory.
-final class ChangeBuffer implements Participant {
+final class ChangeBuffer implements Participant, Contributor {
   final int database;
 
   /// The last description of each table among the records.
@@ -101,6 +102,11 @@ final class ChangeBuffer implements Participant {
       transaction.charge(used);
       tail = Arrays.copyOf(tail, 2 * used);
     }
+  }
+
+  @Override
+  public void contribute(WriteBatch batch, long number) {
+    log.append(this, batch);
   }
 
   void addTo(WriteBatch batch, long position) {

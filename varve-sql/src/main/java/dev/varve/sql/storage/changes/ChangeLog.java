@@ -9,13 +9,13 @@ import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.catalog.TaggedRecord;
 import dev.varve.sql.function.SlotAccess;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.CommitAdditions;
 import dev.varve.sql.storage.Participant;
 import dev.varve.sql.storage.SlotSource;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.storage.commit.CommitAdditions;
 import dev.varve.sql.type.SqlException;
 import java.time.Duration;
 import java.util.Optional;
@@ -127,12 +127,12 @@ public final class ChangeLog implements SlotSource {
 
   /// Returns the number that tells this log from those of other stores, and first creates the log.
   public long identifier() {
-    synchronized (store) {
+    return store.committer.computeSerially(() -> {
       if (identifier == 0) {
         var _ = mark(_ -> new WriteBatch());
       }
       return identifier;
-    }
+    });
   }
 
   /// Commits a batch at a position of its own, and returns that. All earlier commits are then
@@ -155,7 +155,7 @@ public final class ChangeLog implements SlotSource {
   }
 
   void write(WriteBatch batch) {
-    CommitAdditions.without(() -> store.commitAside(batch));
+    CommitAdditions.without(() -> store.committer.write(batch));
   }
 
   /// Adds the deletion of the commits up to a position to a batch.
@@ -219,13 +219,11 @@ public final class ChangeLog implements SlotSource {
     }
   }
 
-  @Override
-  public void committing(Commit commit) {
-    if (commit.transaction().participant(Participant.Role.CHANGES) instanceof ChangeBuffer changes
-        && changes.hasChanges()
-        && slots.exist(changes.database)) {
+  /// Gives a transaction's records their position, under the commit lock.
+  void append(ChangeBuffer changes, WriteBatch batch) {
+    if (changes.hasChanges() && slots.exist(changes.database)) {
       assigned += LoggedCommit.GAP + changes.length() + LoggedCommit.COMMIT_BYTES;
-      changes.addTo(commit.batch(), assigned);
+      changes.addTo(batch, assigned);
     }
   }
 

@@ -242,11 +242,11 @@ public final class Slots {
   }
 
   private synchronized Start start(Slot slot) {
-    synchronized (log.store) {
+    return log.store.committer.computeSerially(() -> {
       slot.confirmed = log.mark(position -> put(new WriteBatch(), slot, position));
       log.sync();
       return new Start(slot.confirmed, log.store.view());
-    }
+    });
   }
 
   private WriteBatch put(WriteBatch batch, Slot slot, long position) {

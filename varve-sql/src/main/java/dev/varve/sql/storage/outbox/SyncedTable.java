@@ -227,7 +227,7 @@ public final class SyncedTable {
     if (earlier != null) {
       earlier.supersede(batch, outbox, keys);
       // A step that has already read these writes must read again.
-      store.open(outbox).lastCommit = store.commits() + 1;
+      store.open(outbox).lastCommit = store.committer.visible() + 1;
     }
     if (decision != null) {
       decision.supersede(batch, outbox, keys);

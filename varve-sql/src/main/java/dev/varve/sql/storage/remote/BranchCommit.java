@@ -103,7 +103,8 @@ final class BranchCommit implements CommitRound.Effects {
       synchronized (coordinator.moves) {
         changedSlots = branches.slotChange.apply(coordinator.slots);
         durable = local.get();
-        coordinator.moves.note(coordinator.slots, changedSlots, transaction.store().commits());
+        coordinator.moves.note(
+            coordinator.slots, changedSlots, transaction.store().committer.visible());
         coordinator.slots = changedSlots;
       }
     } else if (changesHere || decision != null) {

@@ -108,14 +108,14 @@ public final class ShardCoordinator extends Coordinator {
   @Override
   long generation() {
     if (generation == 0) {
-      synchronized (store) {
+      store.committer.serially(() -> {
         if (generation == 0) {
           long next = Math.max(storedGeneration(store.storage.store()) + 1, now());
-          store.commitAside(putGeneration(new WriteBatch(), records(), next).markFreesSpace());
+          store.committer.write(putGeneration(new WriteBatch(), records(), next).markFreesSpace());
           sequencer.start(next, Decisions.read(store.storage.store()));
           generation = next;
         }
-      }
+      });
     }
     return generation;
   }
@@ -155,7 +155,7 @@ public final class ShardCoordinator extends Coordinator {
       }
       view.release();
     }
-    if (!Thread.holdsLock(store)) {
+    if (!store.committer.isSerial()) {
       fencing.beforeSnapshot();
     }
     return atNextTick(view -> {
@@ -173,7 +173,7 @@ public final class ShardCoordinator extends Coordinator {
           return action.apply(view);
         }
       }
-      store.awaitCommitLock();
+      store.committer.awaitCurrent();
     }
   }
 

@@ -9,6 +9,7 @@ import dev.varve.sql.storage.SeriesChanges;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.commit.Committer;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
@@ -73,13 +74,12 @@ public final class LatestRows {
     transaction
         .tables()
         .seriesChanges()
-        .forEach(
-            (space, changes) -> {
-              LatestRows known = of(transaction.store().find(space));
-              if (known != null) {
-                known.watching.forEach(summary -> summary.since.addAll(changes));
-              }
-            });
+        .forEach((space, changes) -> {
+          LatestRows known = of(transaction.store().find(space));
+          if (known != null) {
+            known.watching.forEach(summary -> summary.since.addAll(changes));
+          }
+        });
   }
 
   private static @Nullable LatestRows of(@Nullable SpaceState state) {
@@ -96,30 +96,15 @@ public final class LatestRows {
         Arrays.stream(group).mapToObj(i -> table.columns().get(i).slot()).toList();
     SeriesChanges own = transaction.tables().seriesChanges().get(table.space());
     SeriesChanges changes = new SeriesChanges().addAll(own);
-    SpaceState state = transaction.store().find(table.space());
-    LatestRows all;
-    Summary known;
-    Summary next = null;
-    synchronized (transaction.store()) {
-      all = of(state);
-      all = all == null ? new LatestRows() : all;
-      known = all.summaries.get(slots);
-      if (known != null && known.tooMany && from <= known.floor) {
-        return null;
-      }
-      boolean usable =
-          known != null
-              && !known.tooMany
-              && known.commit <= context.view().commit
-              && known.floor <= from;
-      known = usable ? known : null;
-      changes.addAll(known == null ? null : known.since);
-      if (state != null && own == null && state.lastCommit <= context.view().commit) {
-        state.summarize(all);
-        next = new Summary(state.lastCommit);
-        all.watching.add(next);
-      }
+    Committer committer = transaction.store().committer;
+    Start start =
+        committer.<@Nullable Start>computeSerially(
+            () -> start(context, table, slots, from, own == null, changes));
+    if (start == null) {
+      return null;
     }
+    Summary known = start.known;
+    Summary next = start.next;
     boolean keep = false;
     try {
       Map<Object, Long> before = known == null ? null : known.times;
@@ -136,18 +121,51 @@ public final class LatestRows {
         keep = !valid || next.tooMany || read > OUTDATED_ROWS;
       }
       NavigableMap<Long, Integer> bands = new TreeMap<>();
-      times.forEach(
-          (key, time) ->
-              bands.merge(
-                  time, key instanceof InBand in ? 1 << in.band : Bands.ALL, (a, b) -> a | b));
+      times.forEach((key, time) ->
+          bands.merge(time, key instanceof InBand in ? 1 << in.band : Bands.ALL, (a, b) -> a | b));
       return times.size() > GROUPS_MAX ? null : bands.tailMap(from, true);
     } finally {
       if (next != null) {
-        synchronized (transaction.store()) {
-          all.settle(slots, next, keep);
-        }
+        boolean kept = keep;
+        committer.serially(() -> start.all.settle(slots, next, kept));
       }
     }
+  }
+
+  /// @param known the summary from which a scan can continue
+  /// @param next the one that it fills, which follows the commits from now on
+  private record Start(LatestRows all, @Nullable Summary known, @Nullable Summary next) {}
+
+  /// Adds the changes since a known summary to `changes`. Returns null if there are too many
+  /// groups.
+  private static @Nullable Start start(
+      StatementContext context,
+      Table table,
+      List<Integer> slots,
+      long from,
+      boolean unchanged,
+      SeriesChanges changes) {
+    SpaceState state = context.transaction().store().find(table.space());
+    LatestRows all = of(state);
+    all = all == null ? new LatestRows() : all;
+    Summary known = all.summaries.get(slots);
+    if (known != null && known.tooMany && from <= known.floor) {
+      return null;
+    }
+    boolean usable =
+        known != null
+            && !known.tooMany
+            && known.commit <= context.view().commit
+            && known.floor <= from;
+    known = usable ? known : null;
+    changes.addAll(known == null ? null : known.since);
+    Summary next = null;
+    if (state != null && unchanged && state.lastCommit <= context.view().commit) {
+      state.summarize(all);
+      next = new Summary(state.lastCommit);
+      all.watching.add(next);
+    }
+    return new Start(all, known, next);
   }
 
   private void settle(List<Integer> slots, Summary next, boolean keep) {

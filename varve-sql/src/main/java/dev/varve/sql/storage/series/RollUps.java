@@ -365,10 +365,10 @@ public final class RollUps {
 
   /// The totals commit before the coverage. In between they are stale, and so unread.
   private @Nullable Piece refreshPiece(int id, long from) {
-    synchronized (store) {
+    store.committer.serially(() -> {
       refreshing = id;
       concurrent = new TimeRanges();
-    }
+    });
     try (SqlTransaction transaction =
         store.begin(Isolation.READ_COMMITTED, false, new Interrupts())) {
       transaction.waits = false;
@@ -379,14 +379,14 @@ public final class RollUps {
       }
       return piece;
     } finally {
-      synchronized (store) {
+      store.committer.serially(() -> {
         refreshing = 0;
-      }
+      });
     }
   }
 
   private void cover(Piece piece) {
-    synchronized (store) {
+    store.committer.serially(() -> {
       Keyspace keyspace = store.keyspace(piece.state.space().engine());
       Coverage old = Coverage.read(keyspace, piece.state, piece.source);
       Coverage next =
@@ -396,7 +396,7 @@ public final class RollUps {
           store.commitFor(
               piece.state,
               new WriteBatch().put(keyspace, Coverage.key(piece.state), next.encode()));
-    }
+    });
   }
 
   /// Recomputes the first stale buckets from a time on. The bucket of the newest row stays stale,

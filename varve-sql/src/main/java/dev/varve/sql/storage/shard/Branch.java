@@ -14,11 +14,11 @@ import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.Tick;
 import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.storage.CommitGate;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.commit.CommitGate;
 import dev.varve.sql.storage.remote.StatementShards;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -341,7 +341,7 @@ final class Branch {
       case ShardMessage.VALIDATE -> {
         excludeDeputies();
         catchUp();
-        host.store.validate(transaction);
+        transaction.validate();
         host.link.confirmReads();
       }
       case ShardMessage.PREPARE -> prepare(new Tick(generation, in.number()), in.flag(), out);

@@ -6,11 +6,11 @@ import dev.varve.kv.WriteBatch;
 import dev.varve.sql.shard.ApplyOrder;
 import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.Tick;
-import dev.varve.sql.storage.CommitGate;
 import dev.varve.sql.storage.CounterChange;
 import dev.varve.sql.storage.ReadView;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
+import dev.varve.sql.storage.commit.CommitGate;
 import dev.varve.sql.storage.remote.ShardCoordinator;
 import dev.varve.sql.storage.remote.SlotMap;
 import dev.varve.sql.storage.row.PendingBatch;
@@ -91,7 +91,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     }
     Tick horizon = order.horizon();
     try {
-      store.commitRecords(() -> putHorizon(new WriteBatch()).markFreesSpace());
+      store.committer.writeRecords(() -> putHorizon(new WriteBatch()).markFreesSpace());
     } catch (VarveException e) {
       // The next term has revealed nothing, so it may be able to read without this write.
       link.resign();
@@ -178,7 +178,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       StoredIntent intent = new StoredIntent(id, counters, runs, batch);
       WriteBatch record = new WriteBatch().put(records(), intent.key(), intent.encode());
       link.check(batch.delete(records(), intent.key()));
-      store.commitRecords(() -> batch.freesSpace() ? record.markFreesSpace() : record);
+      store.committer.writeRecords(() -> batch.freesSpace() ? record.markFreesSpace() : record);
       promised = true;
       CompletableFuture<Boolean> outcome = order.prepare(id);
       link.reached("sql-intent");
@@ -186,7 +186,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
       boolean committed = outcomes.await(outcome, askForAgenda);
       link.reached("sql-resolving");
       if (!committed) {
-        store.commitRecords(() -> intent.deletion(store.storage));
+        store.committer.writeRecords(() -> intent.deletion(store.storage));
         promised = false;
         throw aborted();
       }
@@ -229,7 +229,7 @@ final class ShardCommits implements ApplyOrder.Views<ReadView> {
     @Override
     public void written(WriteBatch batch) {
       if (transaction.validatesReads()) {
-        store.validate(transaction);
+        transaction.validate();
       }
       if (transaction.mayUseReserve()) {
         batch.markFreesSpace();

@@ -281,7 +281,7 @@ public final class ShardHost {
       LockSupport.parkNanos(1_000_000);
     }
     // The next term must not recover an intent whose batch is still on its way.
-    store.awaitStored();
+    store.committer.awaitStored();
     commits.order.close();
   }
 }

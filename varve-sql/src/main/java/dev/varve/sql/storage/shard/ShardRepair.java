@@ -174,7 +174,7 @@ public final class ShardRepair {
   public void follow(ShardRepair first, BitSet slots) {
     run(context -> ShardSchema.replace(context, first.catalog()));
     // Coordinators that have been deposed must not find a shard that still accepts them.
-    store.commitAside(
+    store.committer.write(
         ShardCoordinator.putGeneration(
             new WriteBatch(),
             store.keyspace(SlotMap.KEYSPACE),

@@ -47,15 +47,17 @@ final class RowFeed implements AutoCloseable {
     Runnable check = transaction.session()::check;
     List<Table> added = tables.stream().filter(table -> !followed.containsKey(table.id())).toList();
     // One hold of the commit lock waits for the commits in flight only once.
-    synchronized (transaction.store()) {
-      followed.forEach(
-          (id, changes) -> {
+    transaction
+        .store()
+        .committer
+        .serially(() -> {
+          followed.forEach((id, changes) -> {
             if (changes.advance() > 0) {
               unread.add(() -> new Part(id, false, changes.differences(false, check)));
               unread.add(() -> new Part(id, true, changes.differences(true, check)));
             }
           });
-    }
+        });
     for (Table table : added) {
       ChangedRows changes =
           new ChangedRows(

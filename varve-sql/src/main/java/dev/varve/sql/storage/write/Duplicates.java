@@ -130,7 +130,7 @@ final class Duplicates {
       known.clear();
       remembered = 0;
       // A commit has its number before its rows can be read.
-      commit = lastCommit <= context.transaction().store().commits() ? lastCommit : -1;
+      commit = lastCommit <= context.transaction().store().committer.visible() ? lastCommit : -1;
       statement = lastStatement;
     }
     return known.computeIfAbsent(moment, _ -> read(state, prefix(moment), moment.time));

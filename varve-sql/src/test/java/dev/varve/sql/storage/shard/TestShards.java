@@ -285,7 +285,7 @@ public final class TestShards implements AutoCloseable {
       leader.flush();
       LockSupport.parkNanos(1_000_000);
     }
-    leader.host.store.awaitCommitLock();
+    leader.host.store.committer.awaitCurrent();
   }
 
   /// Frees the entries of the stored runs, once their intents have been applied.

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.commit;
 
 import dev.varve.kv.Change;
 import dev.varve.kv.DiskFullException;
@@ -8,7 +8,6 @@ import dev.varve.kv.KeyspaceView;
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.storage.row.OverlayView;
 import dev.varve.sql.storage.row.PendingBatch;
-import dev.varve.sql.txn.WriteSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,7 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Numbers the commits, and tracks those that were [submitted][Storage#submit] but are not visible.
+/// Numbers the commits, and tracks those that were [submitted][CommitTarget#submit] but are not
+/// visible.
 ///
 /// Such a commit keeps its key locks but not the commit lock, so that later ones can share its
 /// round of replication. Its batch must follow from its locked keys and the counters in memory. A
@@ -38,40 +38,15 @@ final class SubmittedCommits {
 
   private record Flight(WriteBatch batch, CompletableFuture<Void> applied) {}
 
-  private final Storage storage;
+  private final CommitTarget storage;
   private final AtomicLong visible = new AtomicLong();
   private final Queue<Flight> flights = new ConcurrentLinkedQueue<>();
   private final AtomicReference<List<PendingBatch>> pending = new AtomicReference<>(List.of());
   private CompletableFuture<Void> lastVisible = CompletableFuture.completedFuture(null);
   private long numbered;
 
-  SubmittedCommits(Storage storage) {
+  SubmittedCommits(CommitTarget storage) {
     this.storage = storage;
-  }
-
-  /// Returns whether a transaction's batch can be built while earlier ones are in flight.
-  boolean admits(SqlTransaction transaction) {
-    return storage.mayPipeline() && followsFromKeys(transaction);
-  }
-
-  /// Returns whether a transaction's batch follows from its locked keys and the counters.
-  static boolean followsFromKeys(SqlTransaction transaction) {
-    if (transaction.changedSchema != null
-        || transaction.isLarge()
-        || transaction.adoptsRuns()
-        || transaction.tables.dropsBands()
-        || !transaction.store.staged.pending.isEmpty()
-        || !transaction.interrupts.zoneLags.isEmpty()
-        || !transaction.tables.seriesChanges().isEmpty()) {
-      return false;
-    }
-    for (WriteSet writes : transaction.writeSets()) {
-      SpaceState state = SpaceState.of(writes);
-      if (state.space.columnar() || state.onLeave != null || state.space.id() == 0) {
-        return false;
-      }
-    }
-    return true;
   }
 
   /// Returns the number up to which every commit is visible or has failed.
@@ -95,12 +70,12 @@ final class SubmittedCommits {
   }
 
   /// Starts a commit. [#visible] includes it before the result completes. On a full disk, drains
-  /// the pipeline and returns null, so that the caller can try [Removals#commit].
-  @Nullable CompletableFuture<Void> submit(
-      long number, WriteBatch batch, SqlTransaction transaction) {
-    CommitGate gate = transaction.gate;
+  /// the pipeline and returns null, so that the caller can try [RangeDeletes#commit].
+  @Nullable CompletableFuture<Void> submit(long number, Commit commit) {
+    WriteBatch batch = commit.batch();
+    CommitGate gate = commit.gate();
     PendingBatch promised =
-        gate != null && isReadThroughViews(transaction) ? gate.promised(batch) : null;
+        gate != null && commit.isReadThroughViews() ? gate.promised(batch) : null;
     CompletableFuture<Void> applied;
     try {
       applied = promised == null ? storage.submit(batch) : storage.submitLater(batch);
@@ -126,18 +101,12 @@ final class SubmittedCommits {
     return lastVisible;
   }
 
-  /// Derived indexes and copies of databases also read the keyspaces themselves.
-  private static boolean isReadThroughViews(SqlTransaction transaction) {
-    return !transaction.recordedChanges && transaction.store.borrowed.current.isEmpty();
-  }
-
   private void changePending(Consumer<List<PendingBatch>> change) {
-    pending.updateAndGet(
-        old -> {
-          List<PendingBatch> copy = new ArrayList<>(old);
-          change.accept(copy);
-          return copy;
-        });
+    pending.updateAndGet(old -> {
+      List<PendingBatch> copy = new ArrayList<>(old);
+      change.accept(copy);
+      return copy;
+    });
   }
 
   /// Records that a commit which is not in flight was applied or rejected.

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.commit;
 
 import dev.varve.kv.WriteBatch;
 import dev.varve.sql.storage.row.PendingBatch;

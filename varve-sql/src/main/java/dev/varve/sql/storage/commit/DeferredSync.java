@@ -1,14 +1,12 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.commit;
 
 import dev.varve.kv.Store;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.NullMarked;
 
 /// The durability of a visible commit. A joining thread syncs the log or shares a sync, so no
 /// thread is woken under the commit lock.
 ///
 /// @threads safe
-@NullMarked
 final class DeferredSync extends CompletableFuture<Void> {
   private final Store store;
   private final long sequence;

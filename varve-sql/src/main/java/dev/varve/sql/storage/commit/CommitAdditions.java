@@ -1,10 +1,10 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.commit;
 
 import dev.varve.kv.WriteBatch;
 import java.util.function.Consumer;
 
-/// Writes outside the tables that must be atomic with a transaction. A replicated [Storage] does
-/// not apply them, because they go to keyspaces of the local store.
+/// Writes outside the tables that must be atomic with a transaction. A replicated [CommitTarget]
+/// does not apply them, because they go to keyspaces of the local store.
 public final class CommitAdditions {
   private static final ScopedValue<Consumer<WriteBatch>> WRITER = ScopedValue.newInstance();
 
