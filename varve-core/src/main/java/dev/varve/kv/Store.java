@@ -206,6 +206,12 @@ public interface Store extends AutoCloseable {
   /// Returns a snapshot of the current state.
   Snapshot snapshot();
 
+  /// Like [#snapshot], but cheaper, for a caller that takes one for each request. If it is never
+  /// closed, that is not reported, and the store keeps its revisions until it closes.
+  default Snapshot untrackedSnapshot() {
+    return snapshot();
+  }
+
   /// Returns a snapshot at a sequence number. It is available if it is the latest commit, or if a
   /// named snapshot or an open snapshot, cursor or transaction reads exactly that commit.
   ///

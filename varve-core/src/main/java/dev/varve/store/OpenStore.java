@@ -410,7 +410,13 @@ public final class OpenStore implements ImportJournal.Host {
   @Override
   public Snapshot snapshot() {
     core.pipeline().requireOpen();
-    return StoreSnapshot.open(this);
+    return StoreSnapshot.open(this, true);
+  }
+
+  @Override
+  public Snapshot untrackedSnapshot() {
+    core.pipeline().requireOpen();
+    return StoreSnapshot.open(this, false);
   }
 
   @Override

@@ -60,7 +60,7 @@ final class StoreExport {
     try {
       pipeline.requireOpen();
       List<StoreKeyspace> keyspaces = owner.dataKeyspaces().stream().map(owner::handle).toList();
-      return new Moment(StoreSnapshot.open(owner), keyspaces);
+      return new Moment(StoreSnapshot.open(owner, true), keyspaces);
     } finally {
       pipeline.unlockAll();
     }

@@ -15,25 +15,26 @@ import org.jspecify.annotations.Nullable;
 final class StoreSnapshot implements Snapshot {
   private final OpenStore owner;
   private final SnapshotLimits.Held held;
-  private final LeakDetector.Handle handle;
+  private final LeakDetector.@Nullable Handle handle;
   private volatile boolean closed;
 
-  private StoreSnapshot(OpenStore owner, SnapshotLimits.Held held) {
+  private StoreSnapshot(OpenStore owner, SnapshotLimits.Held held, boolean tracked) {
     this.owner = owner;
     this.held = held;
-    this.handle = owner.core().leaks().trackOften(this, "a snapshot", held::release);
+    this.handle =
+        tracked ? owner.core().leaks().trackOften(this, "a snapshot", held::release) : null;
   }
 
-  static StoreSnapshot open(OpenStore owner) {
+  static StoreSnapshot open(OpenStore owner, boolean tracked) {
     StoreCore core = owner.core();
-    return new StoreSnapshot(owner, core.snapshotLimits().open(core.moments()));
+    return new StoreSnapshot(owner, core.snapshotLimits().open(core.moments()), tracked);
   }
 
   /// A snapshot of an earlier moment that is read still; null when this one is not.
   static @Nullable StoreSnapshot openAt(OpenStore owner, long sequence) {
     StoreCore core = owner.core();
     Moments.@Nullable Pin pin = core.moments().pinAt(sequence);
-    return pin == null ? null : new StoreSnapshot(owner, core.snapshotLimits().hold(pin));
+    return pin == null ? null : new StoreSnapshot(owner, core.snapshotLimits().hold(pin), true);
   }
 
   StoreCore store() {
@@ -80,6 +81,10 @@ final class StoreSnapshot implements Snapshot {
   @Override
   public void close() {
     closed = true;
-    handle.close();
+    if (handle != null) {
+      handle.close();
+    } else {
+      held.release();
+    }
   }
 }

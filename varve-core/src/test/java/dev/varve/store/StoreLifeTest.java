@@ -108,29 +108,28 @@ final class StoreLifeTest {
         boolean writer = t == 0;
         threads.add(
             Thread.ofPlatform()
-                .start(
-                    () -> {
-                      try {
-                        for (long i = 0; ; i++) {
-                          if (writer) {
-                            keyspace.put(b("" + i), b("" + i));
-                            written.add(i);
-                          } else {
-                            byte[] value = keyspace.get(b("" + i % 100));
-                            assertTrue(value == null || value.length > 0);
-                            keyspace.count();
-                          }
-                          if (i == 3) {
-                            begun.countDown();
-                          }
-                        }
-                      } catch (StoreClosedException expected) {
-                        // The end.
-                      } catch (Throwable other) {
-                        failure.compareAndSet(null, other);
+                .start(() -> {
+                  try {
+                    for (long i = 0; ; i++) {
+                      if (writer) {
+                        keyspace.put(b("" + i), b("" + i));
+                        written.add(i);
+                      } else {
+                        byte[] value = keyspace.get(b("" + i % 100));
+                        assertTrue(value == null || value.length > 0);
+                        keyspace.count();
+                      }
+                      if (i == 3) {
                         begun.countDown();
                       }
-                    }));
+                    }
+                  } catch (StoreClosedException expected) {
+                    // The end.
+                  } catch (Throwable other) {
+                    failure.compareAndSet(null, other);
+                    begun.countDown();
+                  }
+                }));
       }
       begun.await();
       store.close();
@@ -158,12 +157,11 @@ final class StoreLifeTest {
         for (int i = 0; i < 2_000; i++) {
           keyspace.put(b("" + i), b("v"));
         }
-        store.flush(
-            progress -> {
-              assertEquals(0, store.stats().snapshots(), "a job of the store is not counted");
-              heard.add(assertThrows(IllegalStateException.class, store::flush).getMessage());
-              return true;
-            });
+        store.flush(progress -> {
+          assertEquals(0, store.stats().snapshots(), "a job of the store is not counted");
+          heard.add(assertThrows(IllegalStateException.class, store::flush).getMessage());
+          return true;
+        });
       }
     }
     assertFalse(heard.isEmpty());
@@ -192,6 +190,22 @@ final class StoreLifeTest {
     for (String leak : leaks) {
       assertTrue(leak.contains("was never closed"), leak);
       assertTrue(leak.contains("it was opened at "), leak);
+    }
+  }
+
+  @Test
+  void an_untracked_snapshot_keeps_its_state_and_is_released_once() {
+    try (Store store = open()) {
+      Keyspace keyspace = store.keyspace("k");
+      Snapshot first = store.untrackedSnapshot();
+      try (Snapshot _ = store.untrackedSnapshot()) {
+        keyspace.put(b("a"), b("b"));
+        assertEquals(0, keyspace.at(first).count());
+        first.close();
+        first.close();
+        assertEquals(1, store.stats().snapshots());
+      }
+      assertEquals(0, store.stats().snapshots());
     }
   }
 
@@ -273,16 +287,15 @@ final class StoreLifeTest {
       boolean[] stop = new boolean[1];
       Thread writer =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    for (int i = 0; !stop[0]; i++) {
-                      store.write(
-                          new WriteBatch()
-                              .put(a, b("" + i % 500), b("" + i))
-                              .put(h, b("" + i % 500), b("" + i)),
-                          Durability.NONE);
-                    }
-                  });
+              .start(() -> {
+                for (int i = 0; !stop[0]; i++) {
+                  store.write(
+                      new WriteBatch()
+                          .put(a, b("" + i % 500), b("" + i))
+                          .put(h, b("" + i % 500), b("" + i)),
+                      Durability.NONE);
+                }
+              });
       for (int i = 0; i < 20; i++) {
         store.flush();
         MemoryFileSystem after = fs.crash(new CrashImage(i, CrashImage.Mode.SYNCED_ONLY));
@@ -340,12 +353,11 @@ final class StoreLifeTest {
       }
       store.write(batch);
       List<String> tasks = new ArrayList<>();
-      store.flush(
-          progress -> {
-            tasks.add(progress.task() + " " + progress.unit());
-            assertTrue(progress.done() <= progress.total());
-            return true;
-          });
+      store.flush(progress -> {
+        tasks.add(progress.task() + " " + progress.unit());
+        assertTrue(progress.done() <= progress.total());
+        return true;
+      });
       assertTrue(tasks.contains("write k entries"), tasks.toString());
       keyspace.put(b("x"), b("y"));
       assertThrows(CancellationException.class, () -> store.flush(progress -> false));

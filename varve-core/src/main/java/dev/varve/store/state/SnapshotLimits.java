@@ -2,6 +2,7 @@ package dev.varve.store.state;
 
 import dev.varve.base.Clock;
 import dev.varve.kv.StoreOptions;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /// Gives up snapshots that were open for longer than the options allow, or while more was written:
@@ -20,8 +21,9 @@ public final class SnapshotLimits {
     private final long openedBytes;
     private volatile boolean tooOld;
 
+    private final AtomicBoolean released = new AtomicBoolean();
+
     // The monitor's of the limits.
-    private boolean released;
     private @Nullable Held before;
     private @Nullable Held behind;
 
@@ -97,14 +99,16 @@ public final class SnapshotLimits {
   }
 
   private void release(Held held) {
-    synchronized (this) {
-      if (held.released) {
-        return;
-      }
-      held.released = true;
-      if (isLimited()) {
+    if (isLimited()) {
+      // The next look for the oldest must not find one that has been released.
+      synchronized (this) {
+        if (held.released.getAndSet(true)) {
+          return;
+        }
         unlink(held);
       }
+    } else if (held.released.getAndSet(true)) {
+      return;
     }
     held.pin.close();
   }
