@@ -27,6 +27,8 @@ class ArchitectureTest {
           "monitor",
           "catalog",
           "txn",
+          "memory",
+          "identity",
           "function",
           "term",
           "shard",

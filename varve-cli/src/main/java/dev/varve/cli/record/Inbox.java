@@ -1,7 +1,7 @@
 package dev.varve.cli.record;
 
 import dev.varve.kv.SpillFile;
-import dev.varve.sql.storage.LargeValues;
+import dev.varve.sql.memory.LargeValues;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

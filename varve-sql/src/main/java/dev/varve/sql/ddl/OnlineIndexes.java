@@ -6,9 +6,9 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
+import dev.varve.sql.memory.Admission;
 import dev.varve.sql.monitor.Task;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.Admission;
 import dev.varve.sql.storage.IndexBackfill;
 import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.storage.SpaceState;
@@ -97,7 +97,8 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
             awaitWriters(added);
             report(added, "building index");
             long rows = store.open(added.table.space()).rows;
-            Admission.rebuild(store.storage.store(), interrupts, rows, () -> build(added));
+            Admission.rebuild(
+                store.storage.store(), interrupts.memory(store), rows, () -> build(added));
             publish.run();
           });
     } catch (RuntimeException | Error e) {

@@ -1,8 +1,8 @@
 package dev.varve.sql.session;
 
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.Interrupts;
-import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parsed;
 import dev.varve.sql.syntax.Parser;
@@ -178,11 +178,10 @@ final class Commands {
   boolean hasOutputs(Name procedure, int arguments) {
     return !closed
         && monitor.schema().unchecked().routines(procedure).stream()
-            .filter(
-                each ->
-                    each.parameters().size() >= arguments
-                        || each.parameters().stream()
-                            .anyMatch(p -> p.mode() == RoutineCommand.Mode.VARIADIC))
+            .filter(each ->
+                each.parameters().size() >= arguments
+                    || each.parameters().stream()
+                        .anyMatch(p -> p.mode() == RoutineCommand.Mode.VARIADIC))
             .min(Comparator.comparingInt(each -> each.parameters().size()))
             .filter(each -> !each.outputs().isEmpty())
             .isPresent();

@@ -1,7 +1,7 @@
 package dev.varve.sql.session;
 
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.plan.ResultColumn;
-import dev.varve.sql.storage.SqlMemory;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Query;

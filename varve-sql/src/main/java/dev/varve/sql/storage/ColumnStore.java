@@ -18,7 +18,7 @@ final class ColumnStore implements SegmentHost {
 
   ColumnStore(SqlStore store) {
     tables = store;
-    cache = store.memory().columns;
+    cache = store.memory().cache(ColumnCache.class, ColumnCache::new);
     uploads = new SegmentUploads(store);
     merges = new SegmentMerges(store);
   }

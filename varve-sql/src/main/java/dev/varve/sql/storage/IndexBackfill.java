@@ -7,6 +7,7 @@ import dev.varve.kv.KeyRange;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.memory.Admission;
 import dev.varve.sql.monitor.Task;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.tuning.Shortcut;

@@ -3,6 +3,10 @@ package dev.varve.sql.storage;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.identity.Identity;
+import dev.varve.sql.identity.SessionSchema;
+import dev.varve.sql.memory.MemoryUser;
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.setting.Notices;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -10,7 +14,6 @@ import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.FaultPoint;
-import dev.varve.sql.txn.LockOwner;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// One session's user, settings and notices, and the execution to which its timeouts apply.
 ///
 /// @threads [#cancel] from any thread, the rest from the session's
-public final class Interrupts implements LockOwner {
+public final class Interrupts implements MemoryUser, Identity.Holder {
   private final Settings settings;
   private final Notices notices;
   private final Activity activity;
@@ -46,6 +49,7 @@ public final class Interrupts implements LockOwner {
 
   final SessionSequences sequences = new SessionSequences();
   public final SessionSchema names = new SessionSchema();
+  final DomainChecks domains = new DomainChecks();
   public final ZoneLags zoneLags = new ZoneLags();
 
   /// Whether the session writes messages as they arrive, so that none of its rows is a backfill.
@@ -59,18 +63,12 @@ public final class Interrupts implements LockOwner {
 
   long confirmed;
 
-  SqlMemory.@Nullable Account memory;
+  private SqlMemory.@Nullable Account memory;
   @Nullable AdvisoryLocks advisoryLocks;
   private @Nullable RowCodec codec;
 
-  /// How long the current call has waited for memory.
-  long memoryWaitNanos;
-
   /// Whether the session is in a call and waits for no lock. Sessions that wait for memory poll it.
   boolean working;
-
-  /// Whether the session is running work under [Admission].
-  boolean admitted;
 
   private boolean patient;
 
@@ -103,7 +101,9 @@ public final class Interrupts implements LockOwner {
   public void enter(Cancellation execution) {
     working = true;
     activity.inCall(true);
-    memoryWaitNanos = 0;
+    if (memory != null) {
+      memory.startCall();
+    }
     thread = Thread.currentThread();
     execution.enter(thread);
     if (current != execution) {
@@ -116,7 +116,15 @@ public final class Interrupts implements LockOwner {
     start = limit == 0 ? 0 : execution.start();
   }
 
-  /// Returns whether an execution has been entered.
+  /// Returns the session's account, which it opens on first use.
+  public SqlMemory.Account memory(SqlStore store) {
+    if (memory == null) {
+      memory = store.memory().open(this);
+    }
+    return memory;
+  }
+
+  @Override
   public boolean isWorking() {
     return working;
   }
@@ -147,7 +155,7 @@ public final class Interrupts implements LockOwner {
     }
   }
 
-  /// Returns the session's settings.
+  @Override
   public Settings settings() {
     return settings;
   }
@@ -157,7 +165,7 @@ public final class Interrupts implements LockOwner {
     return notices;
   }
 
-  /// Returns the session's user.
+  @Override
   public Caller caller() {
     return caller;
   }
@@ -184,7 +192,7 @@ public final class Interrupts implements LockOwner {
     return own == null ? store.schema().catalog() : own.catalog().onto(store.schema().catalog());
   }
 
-  /// Replaces the role whose privileges apply, until the caller restores the previous one.
+  @Override
   public void caller(Caller value) {
     caller = value;
   }

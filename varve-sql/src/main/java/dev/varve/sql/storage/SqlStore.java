@@ -17,6 +17,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.function.PinAccess;
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.commit.Committer;
@@ -494,7 +495,7 @@ public final class SqlStore {
         committer.visible(),
         staged.pending,
         committer.pending(),
-        storage.store().snapshot());
+        storage.store().untrackedSnapshot());
   }
 
   Set<Space> withPieces(Set<Space> some) {

@@ -12,6 +12,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.LargeObjects;
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.commit.CommitGate;
@@ -185,7 +186,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     deputy = interrupts.deputy;
     ids = store.ids.state();
     this.interrupts = interrupts;
-    memory = store.memory().of(interrupts);
+    memory = interrupts.memory(store);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
     participants.add(Participant.Role.CHECKS, deferred);
   }

@@ -25,6 +25,7 @@ import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.Variables;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
@@ -224,7 +225,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   @Override
   public void checkDomain(DomainType domain, @Nullable Object value) {
-    transaction.interrupts.names.domains.check(this, domain, domain, value);
+    transaction.interrupts.domains.check(this, domain, domain, value);
   }
 
   @Override

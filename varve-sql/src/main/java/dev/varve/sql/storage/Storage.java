@@ -5,6 +5,7 @@ import dev.varve.kv.EngineKind;
 import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.SortedRun;
+import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.shard.DeputyLink;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardLink;

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.Role;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.LockMode;

@@ -3,7 +3,7 @@ package dev.varve.sql.type;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.kv.KeyWriter;
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.type.SqlType.Kind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

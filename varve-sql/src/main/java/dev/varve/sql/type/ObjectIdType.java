@@ -1,7 +1,7 @@
 package dev.varve.sql.type;
 
 import dev.varve.kv.KeyWriter;
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import org.jspecify.annotations.Nullable;
 
 /// Types of the system tables whose values are kept as their text.

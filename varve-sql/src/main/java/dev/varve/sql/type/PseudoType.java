@@ -1,6 +1,6 @@
 package dev.varve.sql.type;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.varve.sql.type;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 
 /// `void` and `refcursor`, which routines return. Their values are strings.
 public final class RoutineType extends DataType {

@@ -2,7 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.type.SqlType.Kind;
 import java.nio.ByteBuffer;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.varve.sql.type;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.regex.Matcher;

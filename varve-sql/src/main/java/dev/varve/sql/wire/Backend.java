@@ -2,6 +2,7 @@ package dev.varve.sql.wire;
 
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.PgType;
+import dev.varve.sql.memory.LargeValues;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.session.Failures;
@@ -9,7 +10,6 @@ import dev.varve.sql.session.Portals;
 import dev.varve.sql.session.SqlResult;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.storage.SpooledBytes;
 import dev.varve.sql.syntax.Parser;
 import dev.varve.sql.syntax.Splitter;

@@ -3,8 +3,8 @@ package dev.varve.sql.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.copy.CopyOptions;
+import dev.varve.sql.memory.LargeValues;
 import dev.varve.sql.setting.Notice;
-import dev.varve.sql.storage.LargeValues;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.StreamedBytes;

@@ -1,6 +1,6 @@
 package dev.varve.sql.wire;
 
-import dev.varve.sql.storage.LargeValues;
+import dev.varve.sql.memory.LargeValues;
 import java.util.function.LongConsumer;
 
 /// Charges a connection's messages and portals to its buffers, or to its SQL session if they hold

@@ -254,7 +254,7 @@ final class FaultRun implements AutoCloseable {
   }
 
   private static long memory(Session session) {
-    return session.store.memory().of(session.interrupts).used();
+    return session.interrupts.memory(session.store).used();
   }
 
   private static void runAll(Session session, List<String> statements) {

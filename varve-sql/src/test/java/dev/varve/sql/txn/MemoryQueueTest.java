@@ -9,6 +9,7 @@ import dev.varve.Varve;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.sql.memory.MemoryQueue;
 import dev.varve.sql.setting.Settings;
 import java.util.ArrayList;
 import java.util.List;

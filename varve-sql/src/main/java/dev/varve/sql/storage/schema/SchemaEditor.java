@@ -17,12 +17,13 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableCodec;
 import dev.varve.sql.catalog.TableEngine;
+import dev.varve.sql.identity.SessionSchema;
+import dev.varve.sql.memory.Admission;
 import dev.varve.sql.monitor.Task;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.shard.Sequencer;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.Admission;
 import dev.varve.sql.storage.IndexKeys;
 import dev.varve.sql.storage.OpenTables;
 import dev.varve.sql.storage.ParentKeys;
@@ -32,7 +33,6 @@ import dev.varve.sql.storage.RowBatches;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.Sequences;
-import dev.varve.sql.storage.SessionSchema;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -149,7 +149,7 @@ public final class SchemaEditor {
 
   /// Returns the id of the session's temporary schema, whose entry may not exist yet.
   public int temporaryId() {
-    return transaction.session().names.temporary(transaction.store());
+    return transaction.session().names.temporary(transaction.store()::nextId);
   }
 
   /// Allocates an empty space. Its id is also unique among table and index ids.
@@ -381,7 +381,7 @@ public final class SchemaEditor {
   }
 
   private void rebuild(Table table, Runnable work) {
-    Admission.rebuild(context.store(), transaction.session(), context.rowCount(table), work);
+    Admission.rebuild(context.store(), transaction.memory(), context.rowCount(table), work);
   }
 
   private void copyRows(

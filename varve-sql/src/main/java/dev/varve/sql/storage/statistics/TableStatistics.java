@@ -2,7 +2,7 @@ package dev.varve.sql.storage.statistics;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.Admission;
+import dev.varve.sql.memory.Admission;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.EnumType;
@@ -79,7 +79,7 @@ public final class TableStatistics {
     long bytes = Math.min(rows, wanted) * columns.length * VALUE_BYTES;
     Admission.sample(
         context.store(),
-        context.transaction().session(),
+        context.transaction().memory(),
         bytes,
         () -> sample(context, table, columns, wanted, detail));
   }

@@ -1,7 +1,7 @@
 package dev.varve.sql.type.geography;
 
 import dev.varve.kv.KeyWriter;
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.type.Conversion;
 import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;

@@ -1,6 +1,6 @@
 package dev.varve.sql.type.network;
 
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.type.Conversion;
 import dev.varve.sql.type.Datum;
 import dev.varve.sql.type.LongType;

@@ -1,7 +1,7 @@
 package dev.varve.sql.type.range;
 
 import dev.varve.kv.KeyWriter;
-import dev.varve.sql.storage.Identity;
+import dev.varve.sql.identity.Identity;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.DataType;

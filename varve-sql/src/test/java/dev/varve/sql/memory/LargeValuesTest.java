@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;

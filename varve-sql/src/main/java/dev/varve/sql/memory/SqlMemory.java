@@ -1,15 +1,17 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
-import dev.varve.sql.storage.column.ColumnCache;
 import dev.varve.sql.txn.FaultPoint;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The memory that SQL cannot spill: syntax trees, plans, parameters, large values and uncommitted
@@ -29,7 +31,7 @@ public final class SqlMemory {
   private static final long POLL_MILLIS = 10;
 
   private final Store store;
-  final ColumnCache columns;
+  private final Map<Class<?>, Object> caches = new ConcurrentHashMap<>();
   private final long budget;
   private final long limit;
 
@@ -42,17 +44,18 @@ public final class SqlMemory {
   public SqlMemory(Store store) {
     this.store = store;
     budget = store.options().memory().bytes();
-    columns = new ColumnCache(store);
     // A commit briefly needs more than was charged, so the heap must be twice as large.
     limit = Math.max(budget / 2, Math.min(budget, Runtime.getRuntime().maxMemory() / 2) / 16 * 13);
   }
 
-  /// Returns the session's account.
-  public Account of(Interrupts session) {
-    if (session.memory == null) {
-      session.memory = new Account(session);
-    }
-    return session.memory;
+  /// Returns the cache of a class that all databases within this budget share.
+  public <C> C cache(Class<C> type, Function<Store, C> factory) {
+    return type.cast(caches.computeIfAbsent(type, _ -> factory.apply(store)));
+  }
+
+  /// Opens the account of a session.
+  public Account open(MemoryUser session) {
+    return new Account(session);
   }
 
   /// Returns the memory that all sessions have reserved.
@@ -62,18 +65,24 @@ public final class SqlMemory {
 
   /// The memory of one session.
   public final class Account {
-    private final Interrupts session;
+    final MemoryUser session;
     private @Nullable MemoryReservation reservation;
     private final LargeValues.Loan loan = LargeValues.SHARED.new Loan();
     private long used;
     private boolean closed;
+
+    /// How long the session's current call has waited for memory.
+    long waitNanos;
+
+    /// Whether the session is running work under [Admission].
+    boolean admitted;
 
     // Changed under the monitor, where other sessions read them.
     private long reserved;
     private long cached;
     private boolean waiting;
 
-    private Account(Interrupts session) {
+    private Account(MemoryUser session) {
       this.session = session;
     }
 
@@ -121,6 +130,11 @@ public final class SqlMemory {
       }
     }
 
+    /// Gives a new call of the session its full time to wait for memory.
+    public void startCall() {
+      waitNanos = 0;
+    }
+
     /// Adds a few bytes without waiting or failing. The next [#charge] reserves them.
     public void overdraw(long bytes) {
       used += bytes;
@@ -132,7 +146,7 @@ public final class SqlMemory {
     }
 
     /// Asserts that the account is empty. Only assertions call this.
-    boolean close() {
+    public boolean close() {
       closed = true;
       assert used == 0 && reserved == 0 && cached == 0
           : "closed with " + used + " bytes used, " + reserved + " reserved, " + cached + " cached";
@@ -168,7 +182,7 @@ public final class SqlMemory {
       while (!held.tryReserve(bytes) && !held.awaitReserve(bytes)) {
         synchronized (SqlMemory.this) {
           if (System.nanoTime() - began >= WAIT_NANOS
-              || holders.stream().noneMatch(other -> other != this && other.session.working)) {
+              || holders.stream().noneMatch(other -> other != this && other.session.isWorking())) {
             return false;
           }
           pause();
@@ -184,7 +198,7 @@ public final class SqlMemory {
       }
       synchronized (SqlMemory.this) {
         while (total + bytes > budget / 2
-            && session.memoryWaitNanos < WAIT_NANOS
+            && waitNanos < WAIT_NANOS
             && isRunningWithMoreThan(total + bytes > limit ? 0 : reserved)) {
           pause();
         }
@@ -207,7 +221,10 @@ public final class SqlMemory {
     private boolean isRunningWithMoreThan(long bytes) {
       return holders.stream()
           .anyMatch(other ->
-              other != this && other.reserved > bytes && !other.waiting && other.session.working);
+              other != this
+                  && other.reserved > bytes
+                  && !other.waiting
+                  && other.session.isWorking());
     }
 
     private void pause() {
@@ -221,7 +238,7 @@ public final class SqlMemory {
       } finally {
         waiting = false;
       }
-      session.memoryWaitNanos += System.nanoTime() - began;
+      waitNanos += System.nanoTime() - began;
     }
 
     private void shrink(long bytes) {
@@ -243,7 +260,7 @@ public final class SqlMemory {
     }
 
     /// Lets the engines use bytes that a commit is about to release. They still count here.
-    void lend(long bytes) {
+    public void lend(long bytes) {
       if (reservation != null) {
         reservation.release(Math.min(bytes, reservation.bytes()));
       }

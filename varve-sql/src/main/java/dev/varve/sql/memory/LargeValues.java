@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import dev.varve.kv.StoreOptions;
 import java.util.ArrayDeque;
@@ -65,12 +65,11 @@ public final class LargeValues {
             QUIET_SECONDS,
             TimeUnit.SECONDS,
             task -> Thread.ofPlatform().daemon().name("varve-shrink").start(task))
-        .execute(
-            () -> {
-              if (isQuietSince(seen)) {
-                System.gc();
-              }
-            });
+        .execute(() -> {
+          if (isQuietSince(seen)) {
+            System.gc();
+          }
+        });
   }
 
   private synchronized boolean isQuietSince(long seen) {

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.identity;
 
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.catalog.Caller;
@@ -22,9 +22,21 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads the session's
 public final class Identity implements Caller {
+  /// The session, in which code may also run with another role's privileges.
+  public interface Holder {
+    /// Returns the session's settings.
+    Settings settings();
+
+    /// Returns the role whose privileges apply.
+    Caller caller();
+
+    /// Replaces that role, until the caller restores the previous one.
+    void caller(Caller value);
+  }
+
   private static final String NO_ROLE = "none";
 
-  private final Interrupts session;
+  private final Holder session;
   private final Settings settings;
   private final Supplier<Catalog> catalog;
   private Caller login = Caller.EMBEDDED;
@@ -33,15 +45,17 @@ public final class Identity implements Caller {
   /// Whether [#asOwner] has changed the caller.
   private boolean restricted;
 
+  /// Creates the identity of the embedding application.
+  ///
   /// @param catalog returns the latest catalog with the session's own changes
-  Identity(Interrupts session, Supplier<Catalog> catalog) {
+  public Identity(Holder session, Supplier<Catalog> catalog) {
     this.session = session;
     this.catalog = catalog;
     settings = session.settings();
   }
 
   /// Sets the user that logged in, and guards the settings that change the other two.
-  void logIn(Caller user) {
+  public void logIn(Caller user) {
     login = user;
     loggedIn = true;
     settings.checkIdentityWith(this::check);

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.identity;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
@@ -10,14 +10,13 @@ import dev.varve.sql.setting.Settings;
 import dev.varve.sql.type.Names;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// One session's view of the catalog. It returns the same [Schema] while the catalog, the search
 /// path and the user's privileges stay the same, by which cached plans are known to be current.
 public final class SessionSchema {
   private static final int RECENT_MAX = 8;
-
-  final DomainChecks domains = new DomainChecks();
 
   private @Nullable String setting;
   private @Nullable String first;
@@ -28,9 +27,11 @@ public final class SessionSchema {
   /// A routine may have its own search path or an older catalog, and must not outdate all plans.
   private final List<Schema> recent = new ArrayList<>(0);
 
+  /// Returns the session's view of a catalog.
+  ///
   /// @param committed the latest catalog, from which privileges come
   @SuppressWarnings("ReferenceEquality")
-  Schema of(Catalog catalog, Settings settings, Caller caller, Catalog committed) {
+  public Schema of(Catalog catalog, Settings settings, Caller caller, Catalog committed) {
     String currentSetting = settings.get(SettingTable.SEARCH_PATH);
     String currentUser = caller.user();
     if (!currentSetting.equals(setting) || !currentUser.equals(user)) {
@@ -82,12 +83,12 @@ public final class SessionSchema {
   }
 
   /// Returns the id of the session's temporary schema, and allocates it on first use.
-  public int temporary(SqlStore store) {
+  public int temporary(IntSupplier ids) {
     if (path.temporary() == 0) {
       path =
           new SearchPath(
               path.names(),
-              store.nextId(),
+              ids.getAsInt(),
               path.database(),
               path.searcher(),
               path.strict(),

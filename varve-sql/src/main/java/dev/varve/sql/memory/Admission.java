@@ -1,7 +1,6 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import dev.varve.kv.Store;
-import dev.varve.sql.txn.MemoryQueue;
 import java.util.function.BooleanSupplier;
 
 /// Runs work that has no plan once the [MemoryQueue] admits it.
@@ -20,40 +19,46 @@ public final class Admission {
   private Admission() {}
 
   /// Runs work that builds an index of a table's rows, or copies them.
-  public static void rebuild(Store store, Interrupts session, long rows, Runnable work) {
-    if (rows < REBUILT_ROWS_MIN || session.admitted) {
+  public static void rebuild(Store store, SqlMemory.Account account, long rows, Runnable work) {
+    if (rows < REBUILT_ROWS_MIN || account.admitted) {
       work.run();
       return;
     }
     long bytes = Math.min(REBUILD_BYTES + rows * SORTED_ROW_BYTES, sortBytesMax(store));
-    run(MemoryQueue.forRebuild(store, session.activity(), bytes, isBusy(session)), session, work);
+    run(
+        MemoryQueue.forRebuild(store, account.session.activity(), bytes, isBusy(account)),
+        account,
+        work);
   }
 
   /// Returns the memory from which a rebuild spills its sort.
-  static long sortBytesMax(Store store) {
+  public static long sortBytesMax(Store store) {
     return Math.min(512 << 20, store.options().memory().bytes() / 4);
   }
 
   /// Runs work that holds a sample of a table.
-  public static void sample(Store store, Interrupts session, long bytes, Runnable work) {
-    if (bytes < SAMPLE_BYTES_MIN || session.admitted) {
+  public static void sample(Store store, SqlMemory.Account account, long bytes, Runnable work) {
+    if (bytes < SAMPLE_BYTES_MIN || account.admitted) {
       work.run();
       return;
     }
-    run(MemoryQueue.forSample(store, session.activity(), bytes, isBusy(session)), session, work);
+    run(
+        MemoryQueue.forSample(store, account.session.activity(), bytes, isBusy(account)),
+        account,
+        work);
   }
 
-  private static BooleanSupplier isBusy(Interrupts session) {
-    return () -> session.working && !session.activity().waitsForMemory;
+  private static BooleanSupplier isBusy(SqlMemory.Account account) {
+    return () -> account.session.isWorking() && !account.session.activity().waitsForMemory;
   }
 
-  private static void run(MemoryQueue.Ticket ticket, Interrupts session, Runnable work) {
-    ticket.enter(session::check);
-    session.admitted = true;
+  private static void run(MemoryQueue.Ticket ticket, SqlMemory.Account account, Runnable work) {
+    ticket.enter(account.session::check);
+    account.admitted = true;
     try {
       work.run();
     } finally {
-      session.admitted = false;
+      account.admitted = false;
       ticket.leave();
     }
   }

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,6 +8,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import dev.varve.sql.storage.Interrupts;
 import dev.varve.sql.type.SqlException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
@@ -27,18 +28,18 @@ final class SqlMemoryTest {
   private final MemoryReservation sort = store.memoryReservation();
   private final Interrupts session = new Interrupts();
   private final Interrupts other = new Interrupts();
-  private final SqlMemory.Account account = memory.of(session);
+  private final SqlMemory.Account account = memory.open(session);
 
   @BeforeEach
   void fill() {
     account.charge(5 * MIB);
-    memory.of(other).charge(2 * MIB);
+    memory.open(other).charge(2 * MIB);
     sort.reserve(8 * MIB);
   }
 
   @Test
   void a_charge_waits_while_another_statement_runs() throws Exception {
-    other.working = true;
+    other.setWorking(true);
     FutureTask<Void> charge = new FutureTask<>(() -> account.charge(2 * MIB), null);
     Thread thread = Thread.ofPlatform().start(charge);
     while (!charge.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
@@ -52,7 +53,7 @@ final class SqlMemoryTest {
   @Test
   @Tag("slow")
   void a_charge_stops_waiting_if_the_other_statement_releases_nothing() {
-    other.working = true;
+    other.setWorking(true);
     long before = memory.total();
     SqlException failure = assertThrows(SqlException.class, () -> account.charge(2 * MIB));
     assertEquals("53200", failure.state().code());
@@ -64,7 +65,7 @@ final class SqlMemoryTest {
     long before = memory.total();
     SqlException failure = assertThrows(SqlException.class, () -> account.charge(2 * MIB));
     assertEquals("53200", failure.state().code());
-    assertEquals(0, session.memoryWaitNanos);
+    assertEquals(0, account.waitNanos);
     assertEquals(before, memory.total());
   }
 }

@@ -1,6 +1,7 @@
-package dev.varve.sql.txn;
+package dev.varve.sql.memory;
 
 import dev.varve.kv.Store;
+import dev.varve.sql.txn.Activity;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayDeque;
