@@ -112,6 +112,12 @@ check_release() {
   "${maven[@]}" -q -Prelease package -DskipTests "${without_archives[@]}"
 }
 
+check_windows() {
+  step "the fast tests of the core and of SQL, with the file rules of Windows"
+  "${maven[@]}" -pl varve-core,varve-sql -am package "${without_archives[@]}" \
+    -Dvarve.testArgs=-Dvarve.windowsRules=true
+}
+
 check_examples() {
   install_programs
   step "examples"

@@ -2,8 +2,8 @@ package dev.varve.backup;
 
 import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
-import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreId;
+import dev.varve.fs.Clutter;
 import dev.varve.fs.ColdObjectException;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
@@ -92,8 +92,7 @@ final class BackupDirectory {
         case BackupFileName.Data data -> content.data.add(data);
         case BackupFileName.Temporary _ -> content.temporary.add(name);
         case BackupFileName.Lock _ -> {}
-        case BackupFileName.Foreign _ ->
-            foreign = name.equals(NewDirectory.LOST_AND_FOUND) ? foreign : name;
+        case BackupFileName.Foreign _ -> foreign = Clutter.matches(name) ? foreign : name;
       }
     }
     if (content.backups.isEmpty() && content.data.isEmpty() && !foreign.isEmpty()) {

@@ -4,6 +4,7 @@ import dev.varve.format.StoreFileName;
 import dev.varve.fs.AtomicFile;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.PendingFile;
@@ -107,7 +108,7 @@ record DiskMedium(FileSystem fs, Path path) implements BackupMedium {
   public PendingFile append(String name, long offset) throws IOException {
     if (offset == 0) {
       if (exists(name)) {
-        fs.delete(path.resolve(name));
+        FilesInUse.delete(fs, path.resolve(name));
       }
       create(name, 0).close();
       sync();
@@ -129,7 +130,7 @@ record DiskMedium(FileSystem fs, Path path) implements BackupMedium {
     long freed = 0;
     for (String name : names) {
       freed += size(name);
-      fs.delete(path.resolve(name));
+      FilesInUse.delete(fs, path.resolve(name));
     }
     return freed;
   }

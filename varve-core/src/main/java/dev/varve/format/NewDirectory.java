@@ -1,6 +1,8 @@
 package dev.varve.format;
 
+import dev.varve.fs.Clutter;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.StoreFile;
 import dev.varve.kv.UsageException;
 import java.io.IOException;
@@ -13,9 +15,6 @@ import java.util.List;
 ///
 /// @threads one at a time
 public final class NewDirectory {
-  /// What an empty directory may hold: the root of a file system has it.
-  public static final String LOST_AND_FOUND = "lost+found";
-
   private final FileSystem fs;
   private final Path path;
   private final String what;
@@ -43,7 +42,7 @@ public final class NewDirectory {
       throw new UsageException(path + " is a file; " + what + " needs an empty directory");
     }
     List<String> names = new ArrayList<>(fs.exists(path) ? fs.list(path) : List.of());
-    names.remove(LOST_AND_FOUND);
+    names.removeIf(Clutter::matches);
     if (!names.isEmpty()) {
       throw new UsageException(
           path
@@ -84,7 +83,7 @@ public final class NewDirectory {
   public void undo(Throwable failure) {
     for (String name : added.reversed()) {
       try {
-        fs.delete(path.resolve(name));
+        FilesInUse.delete(fs, path.resolve(name));
       } catch (NoSuchFileException _) {
         // It had not come to be.
       } catch (IOException e) {

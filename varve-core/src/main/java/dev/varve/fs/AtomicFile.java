@@ -36,7 +36,7 @@ public final class AtomicFile implements AutoCloseable {
   public static AtomicFile begin(FileSystem fileSystem, Path path, Path temporary)
       throws IOException {
     if (fileSystem.exists(temporary)) {
-      fileSystem.delete(temporary);
+      FilesInUse.delete(fileSystem, temporary);
     }
     return new AtomicFile(fileSystem, path, temporary, fileSystem.create(temporary));
   }
@@ -55,7 +55,7 @@ public final class AtomicFile implements AutoCloseable {
   public void commit() throws IOException {
     file.sync(SyncMode.FULL);
     file.close();
-    fileSystem.rename(temporary, path);
+    FilesInUse.rename(fileSystem, temporary, path);
     committed = true;
     Path parent = path.toAbsolutePath().getParent();
     if (parent != null) {
@@ -80,7 +80,7 @@ public final class AtomicFile implements AutoCloseable {
   public void close() throws IOException {
     file.close();
     if (!committed && fileSystem.exists(temporary)) {
-      fileSystem.delete(temporary);
+      FilesInUse.delete(fileSystem, temporary);
     }
   }
 }

@@ -24,6 +24,8 @@ import java.util.List;
 /// - [java.nio.file.NoSuchFileException]: open, rename, link, delete or list of what is not there.
 /// - [java.nio.file.FileAlreadyExistsException]: create or link over what is there.
 /// - [NoSpaceException]: the device or a quota is full; what was asked for is not done.
+/// - a [refusal][FilesInUse#isRefusal]: on Windows, rename or delete of a file that is open or
+///   mapped; nothing has changed.
 /// - [LockHeldException]: the lock is already held.
 /// - any other [IOException]: the device or the operating system rejected; after a failed write or
 ///   sync nothing may be assumed of the bytes concerned, and trying again proves nothing.
@@ -60,7 +62,7 @@ public interface FileSystem {
   /// @throws IOException if an I/O error occurs or cannot link
   void link(Path existing, Path added) throws IOException;
 
-  /// Removes a name. Open handles of the file keep working.
+  /// Removes a name. Except on Windows, the file may be open, and its handles keep working.
   ///
   /// @throws java.nio.file.NoSuchFileException if it is missing
   /// @throws IOException if an I/O error occurs

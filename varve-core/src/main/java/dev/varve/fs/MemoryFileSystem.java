@@ -3,7 +3,9 @@ package dev.varve.fs;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// An in-memory file system that tracks synced data. [#crash] simulates a power loss at any time,
 /// even during writes.
 ///
+/// It has the rules of Unix, unless [#useWindowsRules] or the system property `varve.windowsRules`
+/// selects those of Windows.
+///
 /// @threads safe
 /// @lifetime its files live as long as it does
 public final class MemoryFileSystem implements FileSystem {
@@ -29,6 +34,7 @@ public final class MemoryFileSystem implements FileSystem {
   private final Map<Object, Path> readers = new HashMap<>();
   private final IdentityHashMap<Object, Path> openHandles = new IdentityHashMap<>();
   private long capacityBytes = Long.MAX_VALUE;
+  private boolean windowsRules = Boolean.getBoolean("varve.windowsRules");
 
   /// An empty file system.
   public MemoryFileSystem() {
@@ -54,21 +60,18 @@ public final class MemoryFileSystem implements FileSystem {
     }
     SplittableRandom random = new SplittableRandom(image.seed());
     MemoryFileSystem after = new MemoryFileSystem();
+    after.windowsRules = windowsRules;
     IdentityHashMap<MemoryInode, MemoryInode> left = new IdentityHashMap<>();
     new TreeMap<>(directories)
-        .forEach(
-            (path, directory) -> {
-              MemoryDirectory copy = after.directory(path);
-              directory
-                  .afterCrash(image.mode(), random)
-                  .forEach(
-                      (name, inode) ->
-                          copy.add(
-                              name,
-                              left.computeIfAbsent(
-                                  inode, i -> i.afterCrash(image.mode(), random))));
-              copy.sync();
-            });
+        .forEach((path, directory) -> {
+          MemoryDirectory copy = after.directory(path);
+          directory
+              .afterCrash(image.mode(), random)
+              .forEach((name, inode) ->
+                  copy.add(
+                      name, left.computeIfAbsent(inode, i -> i.afterCrash(image.mode(), random))));
+          copy.sync();
+        });
     return after;
   }
 
@@ -77,12 +80,35 @@ public final class MemoryFileSystem implements FileSystem {
   public synchronized MemoryFileSystem kill() {
     MemoryFileSystem after = new MemoryFileSystem(durabilityKept);
     after.capacityBytes = capacityBytes;
+    after.windowsRules = windowsRules;
     IdentityHashMap<MemoryInode, MemoryInode> copies = new IdentityHashMap<>();
-    directories.forEach(
-        (path, directory) ->
-            after.directories.put(
-                path, directory.copy(inode -> copies.computeIfAbsent(inode, MemoryInode::copy))));
+    directories.forEach((path, directory) ->
+        after.directories.put(
+            path, directory.copy(inode -> copies.computeIfAbsent(inode, MemoryInode::copy))));
     return after;
+  }
+
+  /// Sets whether a file that is open or mapped, under any of its names, cannot be renamed,
+  /// replaced or deleted, as on Windows. Returns this file system.
+  public synchronized MemoryFileSystem useWindowsRules(boolean value) {
+    windowsRules = value;
+    return this;
+  }
+
+  private boolean isInUse(@Nullable MemoryInode inode) {
+    return windowsRules
+        && openHandles.keySet().stream()
+            .anyMatch(handle ->
+                (handle instanceof MemoryFile file ? file.inode : ((MemoryMapping) handle).inode)
+                    == inode);
+  }
+
+  private MemoryInode unusedInode(Path path) throws IOException {
+    MemoryInode inode = inode(path);
+    if (isInUse(inode)) {
+      throw new FileSystemException(path.toString(), null, FilesInUse.REASON);
+    }
+    return inode;
   }
 
   /// Sets how many bytes all files together may have; writes beyond are rejected with
@@ -126,7 +152,7 @@ public final class MemoryFileSystem implements FileSystem {
   @Override
   public synchronized StoreFile open(Path path, OpenMode mode) throws IOException {
     if (directories.containsKey(normal(path))) {
-      throw new java.nio.file.FileSystemException(path.toString(), null, "is a directory");
+      throw new FileSystemException(path.toString(), null, "is a directory");
     }
     return opened(path, mode, inode(path));
   }
@@ -139,7 +165,10 @@ public final class MemoryFileSystem implements FileSystem {
 
   @Override
   public synchronized void rename(Path from, Path to) throws IOException {
-    MemoryInode inode = inode(from);
+    MemoryInode inode = unusedInode(from);
+    if (isInUse(findInode(to))) {
+      throw new AccessDeniedException(from.toString(), to.toString(), null);
+    }
     MemoryDirectory source = existingDirectory(parent(from));
     MemoryDirectory target = existingDirectory(parent(to));
     if (source == target) {
@@ -162,7 +191,7 @@ public final class MemoryFileSystem implements FileSystem {
 
   @Override
   public synchronized void delete(Path path) throws IOException {
-    MemoryInode _ = inode(path);
+    MemoryInode _ = unusedInode(path);
     existingDirectory(parent(path)).remove(name(path));
   }
 
@@ -337,8 +366,7 @@ public final class MemoryFileSystem implements FileSystem {
         throw new ClosedChannelException();
       }
       if (forWriting && mode == OpenMode.READ) {
-        throw new java.nio.file.AccessDeniedException(
-            path.toString(), null, "opened for reading only");
+        throw new AccessDeniedException(path.toString(), null, "opened for reading only");
       }
     }
 

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 public final class OsFileSystem implements FileSystem {
   /// The one file system of this machine. Its files share one pool of descriptors.
-  public static final OsFileSystem INSTANCE =
-      new OsFileSystem(Platform.of(System.getProperty("os.name", "")));
+  public static final OsFileSystem INSTANCE = new OsFileSystem(Platform.CURRENT);
 
   /** File system types that overwrite in place. Any other may be, or hide, a copy-on-write one. */
   private static final Set<String> IN_PLACE =

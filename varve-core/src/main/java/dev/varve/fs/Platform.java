@@ -9,6 +9,8 @@ enum Platform {
   /// A directory cannot be opened as a channel, and a file sync may miss mapped pages.
   WINDOWS;
 
+  static final Platform CURRENT = of(System.getProperty("os.name", ""));
+
   /// Returns the platform for a value of the `os.name` system property.
   static Platform of(String osName) {
     if (osName.startsWith("Windows")) {

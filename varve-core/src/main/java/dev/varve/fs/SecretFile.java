@@ -61,7 +61,7 @@ public final class SecretFile {
         target.setGroup(old.group());
         target.setPermissions(old.permissions());
       }
-      OsFileSystem.INSTANCE.rename(temporary, real);
+      FilesInUse.rename(OsFileSystem.INSTANCE, temporary, real);
     } finally {
       Files.deleteIfExists(temporary);
     }

@@ -3,6 +3,7 @@ package dev.varve.log;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
 import dev.varve.fs.SyncMode;
@@ -88,7 +89,7 @@ public final class LogCut {
         }
       }
       if (kept == 0) {
-        fs.delete(path(place));
+        FilesInUse.delete(fs, path(place));
       } else {
         last = place;
         end = kept;

@@ -1,6 +1,8 @@
 package dev.varve.log;
 
+import dev.varve.fs.Deletions;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.MapMode;
 import dev.varve.fs.MappedRegion;
 import dev.varve.fs.NoSpaceException;
@@ -56,6 +58,10 @@ final class SegmentMaker {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Deque<Reusable> reusable = new ArrayDeque<>();
+
+  /// Recovery ignores a retired segment, as it must after a crash that undoes its deletion.
+  private final Deletions retired;
+
   private final AtomicLong made = new AtomicLong();
   private final AtomicLong reused = new AtomicLong();
   private final AtomicLong waits = new AtomicLong();
@@ -78,6 +84,7 @@ final class SegmentMaker {
 
   SegmentMaker(LogEnvironment env, int lane, int incarnation, int lanes, long highestNumber) {
     this.env = env;
+    retired = new Deletions(env.fileSystem());
     this.lane = lane;
     this.incarnation = incarnation;
     this.lanes = lanes;
@@ -245,6 +252,9 @@ final class SegmentMaker {
     }
     Path path = env.path(place);
     FileSystem fs = env.fileSystem();
+    if (old != null && !tryRename(old.path, path)) {
+      old = null;
+    }
     StoreFile file;
     if (old == null) {
       long usable = fs.usableSpace(env.directory());
@@ -256,7 +266,6 @@ final class SegmentMaker {
       file = fs.create(path);
       made.incrementAndGet();
     } else {
-      fs.rename(old.path, path);
       file = fs.open(path, OpenMode.READ_WRITE);
       reused.incrementAndGet();
     }
@@ -310,7 +319,7 @@ final class SegmentMaker {
   private void undo(StoreFile file, Path path, Throwable failure) {
     try {
       file.close();
-      env.fileSystem().delete(path);
+      FilesInUse.delete(env.fileSystem(), path);
     } catch (IOException e) {
       failure.addSuppressed(e);
     }
@@ -327,7 +336,7 @@ final class SegmentMaker {
 
   private void discard(Segment segment) throws IOException {
     segment.close();
-    env.fileSystem().delete(env.path(segment.place()));
+    FilesInUse.delete(env.fileSystem(), env.path(segment.place()));
   }
 
   /// Takes the files of segments that nobody needs any more, to make new ones of them; of what it
@@ -363,7 +372,7 @@ final class SegmentMaker {
   /// @throws IOException when one cannot be removed
   void remove(Iterable<ClosedSegment> gone) throws IOException {
     for (ClosedSegment one : gone) {
-      env.fileSystem().delete(path(one));
+      retired.delete(path(one));
     }
   }
 
@@ -394,7 +403,21 @@ final class SegmentMaker {
 
   private void remove(List<Reusable> files) throws IOException {
     for (Reusable one : files) {
-      env.fileSystem().delete(one.path);
+      retired.delete(one.path);
+    }
+  }
+
+  /// Returns false if the old file is in use, so that commits do not wait for it.
+  private boolean tryRename(Path old, Path path) throws IOException {
+    try {
+      env.fileSystem().rename(old, path);
+      return true;
+    } catch (IOException e) {
+      if (!FilesInUse.isRefusal(e)) {
+        throw e;
+      }
+      retired.delete(old);
+      return false;
     }
   }
 

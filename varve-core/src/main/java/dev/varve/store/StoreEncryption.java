@@ -7,6 +7,7 @@ import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.ForwardingFileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.Cursor;
@@ -165,10 +166,8 @@ public final class StoreEncryption {
       }
       List<Catalog.Entry> entries =
           Catalog.read(staging.fileSystem(), catalogPath, id.cipher()).keyspaces().stream()
-              .map(
-                  e ->
-                      new Catalog.Entry(
-                          e.files(), sequence, e.engineState(), e.name(), e.options()))
+              .map(e ->
+                  new Catalog.Entry(e.files(), sequence, e.engineState(), e.name(), e.options()))
               .toList();
       deleteStagedLog();
       writeCatalog(id, sequence, nextId, options, consumers(source, sequence), entries);
@@ -219,7 +218,7 @@ public final class StoreEncryption {
   private void deleteStagedLog() throws IOException {
     for (String name : staging.fileSystem().list(directory)) {
       if (StoreFileName.parse(name) instanceof StoreFileName.Segment) {
-        staging.fileSystem().delete(directory.resolve(name));
+        FilesInUse.delete(staging.fileSystem(), directory.resolve(name));
       }
     }
   }

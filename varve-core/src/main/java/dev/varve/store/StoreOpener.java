@@ -7,10 +7,11 @@ import dev.varve.events.RecoveryEvent;
 import dev.varve.format.DataKeyFile;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.HistoryFile;
-import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
+import dev.varve.fs.Clutter;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.LockHeldException;
 import dev.varve.fs.LockHolder;
 import dev.varve.kv.CorruptionException;
@@ -260,8 +261,7 @@ public final class StoreOpener {
         case StoreFileName.DataKey _ ->
             // A valid one is left from a crash before the first catalog.
             foreign = DataKeyFile.anyCopy(fs, directory.resolve(name)) == null ? name : foreign;
-        case StoreFileName.Foreign _ ->
-            foreign = name.equals(NewDirectory.LOST_AND_FOUND) ? foreign : name;
+        case StoreFileName.Foreign _ -> foreign = Clutter.matches(name) ? foreign : name;
       }
     }
     if (own != null) {
@@ -299,7 +299,7 @@ public final class StoreOpener {
       return readCatalog();
     }
     if (hasDataKey && fs.exists(directory.resolve(StoreFileName.DATA_KEY))) {
-      fs.delete(directory.resolve(StoreFileName.DATA_KEY));
+      FilesInUse.delete(fs, directory.resolve(StoreFileName.DATA_KEY));
       fs.syncDirectory(directory);
     }
     Catalog catalog =

@@ -30,7 +30,7 @@ final class MemoryFileSystemTest extends FileSystemContract {
   }
 
   private static MemoryFileSystem prepared() {
-    MemoryFileSystem fs = new MemoryFileSystem();
+    MemoryFileSystem fs = new MemoryFileSystem().useWindowsRules(false);
     try {
       fs.createDirectories(DIRECTORY);
     } catch (IOException e) {

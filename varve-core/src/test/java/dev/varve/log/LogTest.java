@@ -221,7 +221,7 @@ final class LogTest {
 
   @Test
   void a_lost_lane_is_seen_even_where_nothing_was_synced() throws IOException {
-    MemoryFileSystem fs = fileSystem();
+    MemoryFileSystem fs = fileSystem().useWindowsRules(false);
     LogFixture f = LogFixture.open(fs, options(3, 4096));
     appendNumbered(f, 1, 5);
     fs.delete(segment(1, 1));

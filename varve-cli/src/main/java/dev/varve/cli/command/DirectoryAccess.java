@@ -4,6 +4,7 @@ import dev.varve.StoreBuilder;
 import dev.varve.Varve;
 import dev.varve.cli.console.Console;
 import dev.varve.cli.console.Meter;
+import dev.varve.fs.Clutter;
 import dev.varve.kv.FormatException;
 import dev.varve.kv.KeyProvider;
 import dev.varve.kv.LimitException;
@@ -77,7 +78,8 @@ public final class DirectoryAccess implements StoreAccess {
     if (Files.notExists(wanted)) {
       return true;
     }
-    try (DirectoryStream<Path> names = Files.newDirectoryStream(wanted)) {
+    try (DirectoryStream<Path> names =
+        Files.newDirectoryStream(wanted, name -> !Clutter.matches(name))) {
       return !names.iterator().hasNext();
     } catch (IOException e) {
       // What is the matter with it is the store's to say.

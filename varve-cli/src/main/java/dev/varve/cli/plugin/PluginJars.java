@@ -2,6 +2,7 @@ package dev.varve.cli.plugin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.fs.Clutter;
 import dev.varve.kv.KeyProviderFactory;
 import dev.varve.kv.UsageException;
 import dev.varve.search.AnalyzerPlugin;
@@ -82,6 +83,7 @@ public final class PluginJars {
     try (Stream<Path> files = Files.list(directory)) {
       return files
           .filter(file -> file.toString().toLowerCase(Locale.ROOT).endsWith(".jar"))
+          .filter(file -> !Clutter.matches(file))
           .sorted()
           .map(new PluginJars()::inspect)
           .toList();

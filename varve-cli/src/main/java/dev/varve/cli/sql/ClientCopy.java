@@ -4,6 +4,7 @@ import dev.varve.cli.console.Console;
 import dev.varve.cli.input.CountingInput;
 import dev.varve.cli.input.Inputs;
 import dev.varve.cli.text.Amounts;
+import dev.varve.fs.FilesInUse;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.io.BufferedInputStream;
@@ -102,7 +103,7 @@ record ClientCopy(String sql, boolean isFrom, String file) {
             part, PosixFilePermissions.asFileAttribute(Files.getPosixFilePermissions(target)));
       }
       long rows = write(session, console, part);
-      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+      FilesInUse.await(() -> Files.move(part, target, StandardCopyOption.ATOMIC_MOVE));
       return rows;
     } finally {
       Files.deleteIfExists(part);

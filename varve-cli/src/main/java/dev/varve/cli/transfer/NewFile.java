@@ -1,5 +1,6 @@
 package dev.varve.cli.transfer;
 
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.PendingFile;
 import dev.varve.fs.PrivateFiles;
@@ -52,7 +53,7 @@ final class NewFile {
         out.flush();
         channel.force(true);
       }
-      Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+      FilesInUse.await(() -> Files.move(part, file, StandardCopyOption.ATOMIC_MOVE));
       return report;
     } finally {
       boolean _ = Files.deleteIfExists(part);

@@ -7,6 +7,7 @@ import dev.varve.cli.console.JsonLine;
 import dev.varve.cli.console.Meter;
 import dev.varve.cli.input.Inputs;
 import dev.varve.cli.text.Amounts;
+import dev.varve.fs.Clutter;
 import dev.varve.kv.UsageException;
 import dev.varve.server.redis.migration.MigrationException;
 import dev.varve.server.redis.migration.RdbImport;
@@ -28,7 +29,7 @@ final class RedisImport {
   static List<Path> find(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       try (Stream<Path> files = Files.list(path)) {
-        List<Path> all = files.sorted().toList();
+        List<Path> all = files.filter(file -> !Clutter.matches(file)).sorted().toList();
         if (all.stream().anyMatch(file -> file.toString().endsWith(".aof.manifest"))) {
           throw new UsageException(
               path + " holds an append-only file; import the file that SAVE writes");

@@ -7,6 +7,7 @@ import dev.varve.cli.FreePorts;
 import dev.varve.cli.Main;
 import dev.varve.cli.Ran;
 import dev.varve.s3.FaultyProxy;
+import dev.varve.s3.MockS3;
 import dev.varve.s3.SeaweedFs;
 import java.io.File;
 import java.io.IOException;
@@ -191,6 +192,31 @@ final class ObjectStorageTest {
             + FreePorts.next()
             + schedule("cluster"));
     sql("SELECT '<' || string_agg(v, '' ORDER BY v) || '>' FROM t", "<abcd>");
+  }
+
+  @Test
+  void a_cluster_is_backed_up_without_conditions_or_the_right_to_delete() throws Exception {
+    try (MockS3 mock = new MockS3()) {
+      proxy.close();
+      proxy = new FaultyProxy(mock.port());
+      mock.put("c/nightly/shard-0-0000000001-0123456789abcdef.points", new byte[9]);
+      mock.rule =
+          request ->
+              request.query().containsKey("delete")
+                  ? MockS3.Reply.error(403, "AccessDenied")
+                  : request.header("If-Match") != null || request.header("If-None-Match") != null
+                      ? MockS3.Reply.error(501, "NotImplemented")
+                      : null;
+      start("log", "-d old cluster init --nodes 1 --peer-port " + FreePorts.next() + schedule("c"));
+      sql("CREATE TABLE t (v text PRIMARY KEY)", "exit 0");
+      insertAndAwaitArchive("a");
+      String cluster = "--server 127.0.0.1:" + port + " cluster ";
+      expect(0, "backup 2", cluster + "backup nightly");
+      expect(0, "backup 3", cluster + "backup nightly");
+      expect(0, "", cluster + "backups nightly --check");
+      assertTrue(start("out", cluster + "prune nightly --last 1").waitFor() != 0);
+      sql("INSERT INTO t VALUES ('b')", "exit 0");
+    }
   }
 
   @Test

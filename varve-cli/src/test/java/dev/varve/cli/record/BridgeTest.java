@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
 import dev.varve.cli.FreePorts;
 import dev.varve.cli.Ran;
 import dev.varve.cli.Running;
 import dev.varve.cli.Transcript;
+import dev.varve.kv.Store;
 import dev.varve.mcap.file.McapReader;
 import dev.varve.mcap.file.McapRecord;
 import dev.varve.mcap.file.RecordKind;
@@ -331,27 +333,55 @@ final class BridgeTest {
   }
 
   @Test
+  @Tag("slow")
+  void a_message_that_always_fails_its_commit_is_dropped_alone() throws Exception {
+    rows(
+        """
+        CREATE TABLE a (ts TIMESTAMPTZ, n FLOAT8) TIMESERIES(ts);
+        CREATE FUNCTION fail() RETURNS trigger LANGUAGE plpgsql AS
+          $$ BEGIN IF NEW.n = 2 THEN RAISE SQLSTATE 'XX000'; END IF; RETURN NEW; END $$;
+        CREATE TRIGGER fail BEFORE INSERT ON a FOR EACH ROW EXECUTE FUNCTION fail()
+        """);
+    try (Store store = Varve.open(directory);
+        FakeBridge bridge = new FakeBridge(null);
+        Recorder recorder = new Recorder(store, null, subscription(bridge.url(), "a"))) {
+      recorder.start();
+      bridge.accept();
+      for (int n = 1; n <= 3; n++) {
+        bridge.send("{'op':'publish','topic':'/a','msg':{'n':" + n + "}}");
+      }
+      while (recorder.counts().stored() < 2 && recorder.failure() == null) {
+        Thread.sleep(20);
+      }
+      assertEquals(new Recorder.Counts(3, 2, 0, 1), recorder.counts());
+    }
+  }
+
+  static Subscription subscription(String url, String... topics) {
+    return new Subscription(
+        URI.create(url),
+        List.of(topics),
+        null,
+        null,
+        null,
+        false,
+        null,
+        null,
+        null,
+        true,
+        null,
+        false,
+        List.of(),
+        null,
+        null,
+        true);
+  }
+
+  @Test
   void rosbridge_never_has_two_subscriptions_to_a_topic() throws Exception {
     Tally tally = new Tally();
     Inbox inbox = new Inbox(1L << 30, 1L << 30, Assertions::fail, tally);
-    Subscription named =
-        new Subscription(
-            URI.create("ws://127.0.0.1"),
-            List.of("a", "/a", "/b"),
-            null,
-            null,
-            null,
-            false,
-            null,
-            null,
-            null,
-            true,
-            null,
-            false,
-            List.of(),
-            null,
-            null,
-            true);
+    Subscription named = subscription("ws://127.0.0.1", "a", "/a", "/b");
     List<String> requests = new ArrayList<>();
     Bridge bridge =
         new Rosbridge(

@@ -5,7 +5,9 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.SharedResources;
 import dev.varve.StoreBuilder;
 import dev.varve.Varve;
+import dev.varve.fs.Clutter;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyProvider;
@@ -63,13 +65,17 @@ public record Disk(
     access(
         from,
         () -> {
-          Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+          FilesInUse.await(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE));
           OsFileSystem.INSTANCE.syncDirectory(requireNonNull(to.toAbsolutePath().getParent()));
         });
   }
 
-  /// Returns the entries of a directory; none if it is not a directory.
+  /// Returns the entries of a directory without its [Clutter]; none if it is not a directory.
   public static List<Path> list(Path directory) {
+    return listAll(directory).stream().filter(entry -> !Clutter.matches(entry)).toList();
+  }
+
+  private static List<Path> listAll(Path directory) {
     try (Stream<Path> entries =
         Files.isDirectory(directory) ? Files.list(directory) : Stream.empty()) {
       return entries.sorted().toList();
@@ -81,9 +87,9 @@ public record Disk(
   /// Deletes a file or a directory tree, if it exists.
   public static void delete(Path path) {
     if (!Files.isSymbolicLink(path)) {
-      list(path).forEach(Disk::delete);
+      listAll(path).forEach(Disk::delete);
     }
-    access(path, () -> Files.deleteIfExists(path));
+    access(path, () -> FilesInUse.await(() -> Files.deleteIfExists(path)));
   }
 
   static void verify(Store store, Path directory) {

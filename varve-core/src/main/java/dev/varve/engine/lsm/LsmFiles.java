@@ -18,6 +18,8 @@ import dev.varve.engine.lsm.version.VersionEdit;
 import dev.varve.engine.lsm.version.VersionSet;
 import dev.varve.format.EditFile.Pointer;
 import dev.varve.format.StoreFileName;
+import dev.varve.fs.Deletions;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.StoreIoException;
@@ -48,6 +50,7 @@ final class LsmFiles {
   private static final int OPENED_AT_START = 32;
 
   private final EngineContext context;
+  private final Deletions deletions;
   private final SstableEnvironment environment;
   private final SstableOptions options;
   private final long manifestBytesMax;
@@ -72,6 +75,7 @@ final class LsmFiles {
 
   LsmFiles(EngineContext context, LsmSettings settings, LsmState state) {
     this.context = context;
+    deletions = new Deletions(context.fileSystem());
     this.options = settings.sstables();
     this.manifestBytesMax = settings.manifestBytesMax();
     this.state = state;
@@ -326,7 +330,7 @@ final class LsmFiles {
                   false;
             };
         if (orphan) {
-          context.fileSystem().delete(context.directory().resolve(name));
+          FilesInUse.delete(context.fileSystem(), context.directory().resolve(name));
         }
       }
       cleaned = true;
@@ -437,7 +441,7 @@ final class LsmFiles {
       return;
     }
     try {
-      context.fileSystem().delete(path);
+      deletions.delete(path);
     } catch (IOException _) {
       return;
     }

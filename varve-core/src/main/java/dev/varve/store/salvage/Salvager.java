@@ -11,6 +11,7 @@ import dev.varve.format.Envelope;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
+import dev.varve.fs.Clutter;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.OpenMode;
@@ -125,7 +126,7 @@ public final class Salvager {
   }
 
   private SalvageReport run(Path to) throws IOException {
-    if (fs.isDirectory(to) && !fs.list(to).isEmpty()) {
+    if (fs.isDirectory(to) && !fs.list(to).stream().allMatch(Clutter::matches)) {
       throw new UsageException(
           to + " is not empty; a salvage makes a new store and needs an empty directory");
     }

@@ -5,6 +5,7 @@ import dev.varve.format.StoreFileName;
 import dev.varve.format.StoreId;
 import dev.varve.fs.DirectoryLock;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.ForwardingFileSystem;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
@@ -47,7 +48,7 @@ public final class StagedFiles extends ForwardingFileSystem {
   public static void commit(FileSystem fs, Path directory) throws IOException {
     fs.syncDirectory(directory);
     Path catalog = directory.resolve(StoreFileName.CATALOG);
-    fs.rename(staged(catalog), catalog);
+    FilesInUse.rename(fs, staged(catalog), catalog);
     settle(fs, directory);
   }
 
@@ -86,15 +87,15 @@ public final class StagedFiles extends ForwardingFileSystem {
     if (committed && fs.exists(staged(key))) {
       deleteOldFiles(fs, directory);
       fs.syncDirectory(directory);
-      fs.rename(staged(key), key);
+      FilesInUse.rename(fs, staged(key), key);
       fs.syncDirectory(directory);
     }
     for (String name : among(fs.list(directory))) {
       Path path = directory.resolve(name);
       if (committed) {
-        fs.rename(staged(path), path);
+        FilesInUse.rename(fs, staged(path), path);
       } else {
-        fs.delete(staged(path));
+        FilesInUse.delete(fs, staged(path));
       }
     }
     fs.syncDirectory(directory);
@@ -104,7 +105,7 @@ public final class StagedFiles extends ForwardingFileSystem {
     for (String name : fs.list(directory)) {
       switch (StoreFileName.parse(name)) {
         case StoreFileName.Lock _, StoreFileName.Catalog _, StoreFileName.Foreign _ -> {}
-        default -> fs.delete(directory.resolve(name));
+        default -> FilesInUse.delete(fs, directory.resolve(name));
       }
     }
   }

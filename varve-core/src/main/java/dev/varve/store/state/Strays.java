@@ -1,8 +1,8 @@
 package dev.varve.store.state;
 
 import dev.varve.format.HistoryFile;
-import dev.varve.format.NewDirectory;
 import dev.varve.format.StoreFileName;
+import dev.varve.fs.Clutter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,7 +35,7 @@ public record Strays(
     for (String name : names) {
       switch (StoreFileName.parse(name)) {
         case StoreFileName.Foreign _ -> {
-          if (!name.equals(NewDirectory.LOST_AND_FOUND)
+          if (!Clutter.matches(name)
               && !name.equals(AUDIT)
               && !name.equals(RUN)
               && !name.equals(HistoryFile.NAME)
@@ -81,12 +81,11 @@ public record Strays(
     unfinished.forEach(
         name -> notices.add(name + " was not finished; it is removed with the next flush"));
     ofNobody.forEach(name -> notices.add(name + " belongs to no existing keyspace and is unused"));
-    orphans.forEach(
-        name ->
-            notices.add(
-                name
-                    + " is an unused file left by a crash; it is removed when the keyspace's next"
-                    + " file is written, or with the next flush"));
+    orphans.forEach(name ->
+        notices.add(
+            name
+                + " is an unused file left by a crash; it is removed when the keyspace's next"
+                + " file is written, or with the next flush"));
     return notices;
   }
 }

@@ -3,6 +3,7 @@ package dev.varve.server.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.varve.fs.FilesInUse;
 import dev.varve.kv.UsageException;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
@@ -122,9 +123,11 @@ public final class AuditLog implements AutoCloseable {
     while (last < files - 1 && Files.exists(numbered(target, last))) {
       last++;
     }
-    Files.deleteIfExists(numbered(target, last));
+    Path oldest = numbered(target, last);
+    FilesInUse.await(() -> Files.deleteIfExists(oldest));
     for (int i = last; i > 0; i--) {
-      Files.move(numbered(target, i - 1), numbered(target, i));
+      int number = i;
+      FilesInUse.await(() -> Files.move(numbered(target, number - 1), numbered(target, number)));
     }
   }
 

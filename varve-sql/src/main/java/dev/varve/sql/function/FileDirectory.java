@@ -1,6 +1,7 @@
 package dev.varve.sql.function;
 
 import dev.varve.Locations;
+import dev.varve.fs.Clutter;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.type.SqlException;
@@ -168,7 +169,9 @@ public final class FileDirectory {
       try (DirectoryStream<Path> children =
           Files.newDirectoryStream(real, deep ? "*" : rest.getFirst())) {
         for (Path child : children) {
-          if (!deep || Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+          // As in a shell, a pattern can still ask for a hidden file by its dot.
+          if ((!Clutter.matches(child) || rest.getFirst().startsWith("."))
+              && (!deep || Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS))) {
             expand(name.resolve(child.getFileName()), child, realRoot, deep ? rest : after, found);
           }
         }

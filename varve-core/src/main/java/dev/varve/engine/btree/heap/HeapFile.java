@@ -6,6 +6,7 @@ import dev.varve.format.Envelope;
 import dev.varve.format.FileKind;
 import dev.varve.format.StoreFileName;
 import dev.varve.fs.FileSystem;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.fs.OpenMode;
 import dev.varve.fs.StoreFile;
@@ -156,7 +157,7 @@ final class HeapFile implements AutoCloseable {
     Bytes.putInt(head, SLAB_BYTES, slabBytes);
     Bytes.putInt(head, CHECKSUM, headChecksum(head));
     if (fileSystem.exists(path)) {
-      fileSystem.delete(path);
+      FilesInUse.delete(fileSystem, path);
     }
     StoreFile made = fileSystem.create(path);
     try {

@@ -1,7 +1,7 @@
 package dev.varve.engine.btree.heap;
 
 import dev.varve.format.StoreFileName;
-import dev.varve.fs.FileSystem;
+import dev.varve.fs.Deletions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 ///
 /// @threads safe
 final class ReplacedMaps {
-  private final FileSystem fileSystem;
+  private final Deletions deletions;
   private final Path directory;
   private final int keyspace;
 
@@ -20,7 +20,7 @@ final class ReplacedMaps {
   private final TreeSet<Long> numbers = new TreeSet<>();
 
   ReplacedMaps(HeapEnvironment environment) {
-    this.fileSystem = environment.fileSystem();
+    this.deletions = new Deletions(environment.fileSystem());
     this.directory = environment.directory();
     this.keyspace = environment.keyspace();
   }
@@ -36,21 +36,20 @@ final class ReplacedMaps {
     return names;
   }
 
-  /// Deletes those that are not needed. One that cannot be deleted is left for the next process.
+  /// Deletes those that are not needed. One that an I/O error keeps is left for the next process.
   synchronized void delete(LongPredicate isPinned) {
-    numbers.removeIf(
-        number -> {
-          if (isPinned.test(number)) {
-            return false;
-          }
-          delete(directory.resolve(StoreFileName.heapMap(keyspace, number)));
-          return true;
-        });
+    numbers.removeIf(number -> {
+      if (isPinned.test(number)) {
+        return false;
+      }
+      delete(directory.resolve(StoreFileName.heapMap(keyspace, number)));
+      return true;
+    });
   }
 
   private void delete(Path path) {
     try {
-      fileSystem.delete(path);
+      deletions.delete(path);
     } catch (IOException _) {
       return;
     }
