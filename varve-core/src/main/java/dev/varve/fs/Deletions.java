@@ -23,6 +23,14 @@ public final class Deletions {
   ///
   /// @throws IOException if it is missing, or an I/O error occurs
   public void delete(Path path) throws IOException {
+    retry();
+    attempt(path);
+  }
+
+  /// Tries the postponed files again.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public void retry() throws IOException {
     for (int left = postponed.size(); left > 0; left--) {
       Path earlier = postponed.poll();
       try {
@@ -33,7 +41,6 @@ public final class Deletions {
         // Another clean-up has found it.
       }
     }
-    attempt(path);
   }
 
   private void attempt(Path path) throws IOException {

@@ -45,17 +45,18 @@ public final class FilesInUse {
   ///
   /// @throws IOException if it is still refused, or fails in another way
   public static void await(Change change) throws IOException {
-    long began = System.nanoTime();
+    long waited = 0;
     for (long pause = PAUSE_NANOS_MIN; ; pause = Math.min(2 * pause, PAUSE_NANOS_MAX)) {
       try {
         change.run();
         return;
       } catch (IOException e) {
-        if (!isRefusal(e) || System.nanoTime() - began > WAIT_NANOS) {
+        if (!isRefusal(e) || waited > WAIT_NANOS) {
           throw e;
         }
       }
       Nap.of(change, pause);
+      waited += pause;
     }
   }
 

@@ -175,7 +175,7 @@ final class DesktopFilesTest {
       write(store, 0);
       write(store, 1);
       for (String name : memory.list(STORE)) {
-        if (name.matches(".*\\.(seg|sst|snap|map)")) {
+        if (name.matches(".*\\.(seg|sst|snap)")) {
           held.add(memory.open(STORE.resolve(name), OpenMode.READ));
         }
       }

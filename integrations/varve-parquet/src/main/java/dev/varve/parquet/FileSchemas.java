@@ -21,13 +21,15 @@ import org.apache.parquet.schema.Type;
 /// Finds for each column of some files a type that holds its values from all of them.
 final class FileSchemas {
   private final boolean binaryAsText;
+  private final boolean listsAsJson;
 
   /// Each column's type by the files that have only nulls in it, which counts only if all do.
   private final Map<String, SqlType> ofNulls = new LinkedHashMap<>();
 
   private final Map<String, SqlType> ofValues = new HashMap<>();
 
-  FileSchemas(boolean binaryAsText) {
+  FileSchemas(boolean binaryAsText, boolean listsAsJson) {
+    this.listsAsJson = listsAsJson;
     this.binaryAsText = binaryAsText;
   }
 
@@ -69,6 +71,7 @@ final class FileSchemas {
       }
       SqlType type = typeOf(field, footer);
       type = binaryAsText && type.equals(SqlType.BYTES) ? SqlType.TEXT : type;
+      type = listsAsJson && type.isArray() ? SqlType.JSON : type;
       boolean counts = hasValues.getOrDefault(name, false);
       ofNulls.merge(name, counts ? SqlType.NULL : type, FileSchemas::common);
       ofValues.merge(name, counts ? type : SqlType.NULL, FileSchemas::common);

@@ -45,10 +45,11 @@ public final class ParquetTables implements FileFormat {
       List<Found> files, FileOptions options, boolean unionByName, Runnable cancellation)
       throws IOException {
     boolean text = options.isSet("binary_as_string");
+    boolean json = options.isSet("lists_as_json");
     FileRounding rounding = options.rounding();
     options.requireNoOthers();
     Footers footers = new Footers();
-    FileSchemas schemas = new FileSchemas(text);
+    FileSchemas schemas = new FileSchemas(text, json);
     Map<Found, String> unread = new HashMap<>();
     double count = 0;
     for (List<Found> batch : files.stream().gather(Gatherers.windowFixed(BATCH_FILES)).toList()) {

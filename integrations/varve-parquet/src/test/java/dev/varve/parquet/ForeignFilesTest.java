@@ -132,6 +132,9 @@ final class ForeignFilesTest {
     assertEquals(
         "10|{10,NULL,30}|{}|null|real[]|[2,3]|1|2024-01-02",
         read("l[1], l, e, n, pg_typeof(f)::text, deep[2], s[1] ->> 'a', d[1]", file));
+    assertEquals(
+        List.of("10|[0.5]"),
+        db.sql("SELECT l ->> 0, f FROM read_parquet('" + file + "', lists_as_json = true)"));
   }
 
   @Test

@@ -196,29 +196,30 @@ record Bucket(Requests requests, String name, Conditions conditions) {
   /// Finds out which conditions the service enforces, with writes to a scratch object that violate
   /// them.
   void probe(String key) throws IOException {
+    Support creating = violate(key, Write.CREATE, "*");
+    // The first write may have created the object.
+    conditions.note(
+        Write.CREATE, creating == Support.ENFORCED ? creating : violate(key, Write.CREATE, "*"));
+    conditions.note(Write.REPLACE, violate(key, Write.REPLACE, '"' + "0".repeat(32) + '"'));
+  }
+
+  private Support violate(String key, Write kind, String condition) throws IOException {
     // A service that rejects a write without reading its body may reset the connection.
-    Body body = new Body();
-    overwrite(key, body);
-    for (Write kind : List.of(Write.CREATE, Write.REPLACE)) {
-      ConditionalWrite.Request request = request(key, body, "0", kind);
-      String condition = kind == Write.CREATE ? "*" : '"' + "0".repeat(32) + '"';
-      conditions.note(
-          kind,
-          send(
-              key,
-              client -> {
-                try {
-                  var _ = Requests.require(request.send(client, condition));
-                } catch (AwsServiceException e) {
-                  if (e.statusCode() == 412) {
-                    return Support.ENFORCED;
-                  } else if (!ConditionalWrite.isUnsupported(e)) {
-                    throw e;
-                  }
-                }
-                return Support.MISSING;
-              }));
-    }
+    ConditionalWrite.Request request = request(key, new Body(), "0", kind);
+    return send(
+        key,
+        client -> {
+          try {
+            var _ = Requests.require(request.send(client, condition));
+          } catch (AwsServiceException e) {
+            if (e.statusCode() == 412 || "NoSuchKey".equals(e.awsErrorDetails().errorCode())) {
+              return Support.ENFORCED;
+            } else if (!ConditionalWrite.isUnsupported(e)) {
+              throw e;
+            }
+          }
+          return Support.MISSING;
+        });
   }
 
   /// Sends a write until it has succeeded or failed.

@@ -94,6 +94,9 @@ public final class MockS3 implements AutoCloseable {
     String key = http.getRequestURI().getPath().replaceFirst("/test/?", "");
     Request request = new Request(http.getRequestMethod(), key, query, http);
     requests.add(request);
+    if ("close".equals(request.header("Connection"))) {
+      http.getResponseHeaders().set("Connection", "close");
+    }
     try (http) {
       Reply reply = rule.apply(request);
       byte[] body = http.getRequestBody().readAllBytes();

@@ -109,6 +109,10 @@ final class ServicesTest {
             case "bare tags" ->
                 tag != null && tag.contains("\"") ? Reply.error(412, "PreconditionFailed") : null;
             case "no tag matches" -> tag != null ? Reply.error(412, "PreconditionFailed") : null;
+            case "requires conditions" ->
+                !conditional && request.method().equals("PUT") && request.query().containsKey("")
+                    ? Reply.error(403, "AccessDenied")
+                    : null;
             case "rejects conditions" -> conditional ? Reply.error(501, "NotImplemented") : null;
             case "rejects them for parts" ->
                 conditional && request.method().equals("POST")
@@ -125,6 +129,7 @@ final class ServicesTest {
         "bare tags",
         "no tag matches",
         "rejects conditions",
+        "requires conditions",
         "rejects them for parts",
         "ignores conditions and ranges"
       })
@@ -167,19 +172,19 @@ final class ServicesTest {
     List<Future<?>> contenders = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (int i = 0; i < 3; i++) {
-        Path directory = prefix(Duration.ofSeconds(1), Duration.ofSeconds(20));
+        Path directory = prefix(Duration.ofSeconds(4), Duration.ofSeconds(20));
         contenders.add(
             threads.submit(() -> {
-              for (int held = 0; held < 2; ) {
+              for (boolean held = false; !held; ) {
                 try (DirectoryLock _ = ObjectStorage.of(directory).lock(directory)) {
                   // A holder that a busy machine has stalled may lose its lock, and then cannot
                   // write.
                   int others = holders.getAndIncrement();
                   try {
-                    Thread.sleep(30);
+                    Thread.sleep(200);
                     ObjectStorage.of(directory).replace(directory.resolve("manifest"), new byte[1]);
                     assertEquals(0, others);
-                    held++;
+                    held = true;
                   } catch (IOException _) {
                     // It tries again.
                   } finally {

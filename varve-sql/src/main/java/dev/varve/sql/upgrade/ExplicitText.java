@@ -329,14 +329,16 @@ final class ExplicitText {
     }
   }
 
-  /// A file's times were rounded without the option `round`, but its numbers were not.
+  /// A file's times were rounded without the option `round`, but its numbers were not. Its lists
+  /// were JSON.
   private void fileCall(Expr expr) {
     if (readsFiles
         && expr instanceof Expr.Call call
         && call.name().matches("read_(parquet|csv|csv_auto)|parquet_scan")
         && call.arguments().stream().noneMatch(ExplicitText::isRounding)) {
       int end = span(expr).end() - 1;
-      edits.add(new Edit(end, end, 0, ", round = 'times'"));
+      String lists = call.name().contains("parquet") ? ", lists_as_json = true" : "";
+      edits.add(new Edit(end, end, 0, lists + ", round = 'times'"));
     }
   }
 

@@ -27,7 +27,8 @@ final class ExplicitTextTest {
     try (Database database = Database.inMemory();
         Session session = database.session()) {
       String former = "SELECT * FROM read_parquet('a', filename = true) a, read_csv(['b']) b";
-      String rounding = former.replace(")", ", round = 'times')");
+      String rounding =
+          former.replace("true)", "true, lists_as_json = true)").replace(")", ", round = 'times')");
       StoredQuery none = new StoredQuery(former, List.of(), false);
       assertEquals(rounding, explicit(session, former, none));
       assertEquals(rounding, explicit(session, rounding, none));

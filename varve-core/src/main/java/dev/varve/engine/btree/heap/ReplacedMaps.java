@@ -38,6 +38,11 @@ final class ReplacedMaps {
 
   /// Deletes those that are not needed. One that an I/O error keeps is left for the next process.
   synchronized void delete(LongPredicate isPinned) {
+    try {
+      deletions.retry();
+    } catch (IOException _) {
+      // The next process finds that file.
+    }
     numbers.removeIf(number -> {
       if (isPinned.test(number)) {
         return false;

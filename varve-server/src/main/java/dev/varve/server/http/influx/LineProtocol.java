@@ -2,6 +2,7 @@ package dev.varve.server.http.influx;
 
 import dev.varve.sql.ingest.Reading;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 public final class LineProtocol implements Iterable<Reading> {
   /// The unit of InfluxDB 3's precision `auto`, which depends on the size of each timestamp.
   static final long AUTOMATIC = -1;
+
+  private static final byte[] MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
 
   private final byte[] text;
   private final long unitNanos;
@@ -62,7 +65,9 @@ public final class LineProtocol implements Iterable<Reading> {
   }
 
   private final class Lines implements Iterator<Reading> {
-    private int position;
+    /// Editors on Windows start a file with a byte order mark.
+    private int position = Arrays.equals(text, 0, Math.min(3, text.length), MARK, 0, 3) ? 3 : 0;
+
     private int lineNumber = 1;
     private @Nullable Reading next;
 

@@ -164,10 +164,12 @@ class LineProtocolTest {
         });
   }
 
-  /// InfluxDB 1.6 accepts each of these lines.
+  /// InfluxDB 1.6 accepts each of these lines, but takes a byte order mark for a part of the name.
   @Test
   void unusual_lines_keep_their_names_and_values() {
     Map.of(
+            "\u00ef\u00bb\u00bfm f=1",
+            "m {f=1.0}",
             "m f=1,f=2",
             "m {f=2.0}",
             "m,f=a f=1,f=2",
