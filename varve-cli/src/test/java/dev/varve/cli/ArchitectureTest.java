@@ -25,8 +25,8 @@ final class ArchitectureTest {
   private static final List<String> ORDER =
       List.of(
           (".text .console .input .workbook .load .sql .sqlite .command .transfer .query"
-               + " .maintenance .diagnosis .backup .encryption .upgrade .record .server .cluster"
-               + " .plugin .bench .quickstart ")
+                  + " .maintenance .diagnosis .backup .encryption .upgrade .record .server .cluster"
+                  + " .plugin .bench .quickstart ")
               .split(" ", -1));
 
   /// A qualified name that is not in a string. The first in a file is its package.

@@ -16,6 +16,7 @@ import dev.varve.kv.Store;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -358,7 +359,7 @@ final class MqttTest {
                 propertiesHex.length() / 2,
                 propertiesHex,
                 payloadHex);
-    try (Socket socket = new Socket("127.0.0.1", brokerPort)) {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), brokerPort)) {
       InputStream in = socket.getInputStream();
       for (String packet :
           List.of(
