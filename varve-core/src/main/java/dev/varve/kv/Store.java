@@ -4,6 +4,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -416,6 +417,19 @@ public interface Store extends AutoCloseable {
   /// Like [#compact(Keyspace, KeyRange, ProgressListener)], for all keys and without progress.
   default void compact(Keyspace keyspace) {
     compact(keyspace, KeyRange.all(), ProgressListener.NONE);
+  }
+
+  /// Removes the deleted and overwritten data of some keyspaces from the store's files, including
+  /// the log, while reads and writes continue. It copies each keyspace, so it needs disk space for
+  /// a second copy of the largest. Checkpoints, backups, exports and clones keep their own copies,
+  /// and the file system may keep the blocks of deleted files.
+  ///
+  /// @return what still holds such data
+  /// @throws UsageException if the engine of one of the keyspaces is being switched
+  /// @throws DiskFullException if a copy does not fit on disk
+  /// @throws java.util.concurrent.CancellationException if the listener cancels it
+  default EraseReport erase(Collection<Keyspace> keyspaces, ProgressListener listener) {
+    throw new UnsupportedOperationException("this store cannot erase");
   }
 
   /// Changes a keyspace's engine or options while reads and writes continue. It needs memory and

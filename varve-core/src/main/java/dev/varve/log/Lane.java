@@ -440,6 +440,25 @@ final class Lane {
     }
   }
 
+  /// Continues in a new segment that is not a recycled one, and returns its number.
+  ///
+  /// @throws IOException if an I/O error occurs
+  long startAfresh(long durableThrough) throws IOException {
+    maker.releaseIdle();
+    lock.lock();
+    try {
+      maker.discardSpare();
+      Segment last = segment();
+      LaneEnd before = endOf(last);
+      nextBytes = maker.limited(options.segmentBytesFirst());
+      Segment next = takeBegun(nextBytes, before, durableThrough);
+      leave(last, next, before, durableThrough);
+      return next.place().number();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /** The number of the active segment if it is long and holds nothing that is needed, else 0. */
   private long numberToLeave(long flushedThrough) {
     lock.lock();

@@ -36,6 +36,7 @@ public final class Log implements AutoCloseable {
   private final LogOptions options;
   private final Supplier<RuntimeException> onFailed;
   private final AtomicLong sequence;
+  private volatile boolean recycles = true;
   private final List<Lane> lanes = new ArrayList<>();
   private final LogSpace space;
   private final List<RecoveredLane> recovered;
@@ -414,7 +415,7 @@ public final class Log implements AutoCloseable {
       } finally {
         unlock(i);
       }
-      lane.retire(firstKept.get(i), true);
+      lane.retire(firstKept.get(i), recycles);
     }
     trimLater();
   }
@@ -431,6 +432,25 @@ public final class Log implements AutoCloseable {
       rests |= lane.rest(flushedThrough, durableThrough());
     }
     return rests;
+  }
+
+  /// Continues each lane in a segment that holds no old bytes, and returns the numbers of those. No
+  /// segment is recycled until [#resumeRecycling]. The caller must exclude [#checkpoint] meanwhile,
+  /// other than its own.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public List<Long> startAfresh() throws IOException {
+    recycles = false;
+    List<Long> numbers = new ArrayList<>();
+    for (Lane lane : lanes) {
+      numbers.add(lane.startAfresh(durableThrough()));
+    }
+    return numbers;
+  }
+
+  /// Ends the effect of [#startAfresh].
+  public void resumeRecycling() {
+    recycles = true;
   }
 
   /// Removes the segments below `firstKept`, which must stand in the catalog by now.

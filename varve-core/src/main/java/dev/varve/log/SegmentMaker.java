@@ -450,14 +450,13 @@ final class SegmentMaker {
     int _ = keep(0);
   }
 
-  /// Removes the spare and what was kept for reuse.
+  /// Removes the spare, which may be a recycled segment.
   ///
-  /// @throws IOException when a file cannot be removed
-  void close() throws IOException {
+  /// @throws IOException if an I/O error occurs
+  void discardSpare() throws IOException {
     @Nullable Segment left;
     lock.lock();
     try {
-      closed = true;
       while (state == State.MAKING) {
         changed.awaitUninterruptibly();
       }
@@ -470,6 +469,19 @@ final class SegmentMaker {
     if (left != null) {
       discard(left);
     }
+  }
+
+  /// Removes the spare and what was kept for reuse.
+  ///
+  /// @throws IOException when a file cannot be removed
+  void close() throws IOException {
+    lock.lock();
+    try {
+      closed = true;
+    } finally {
+      lock.unlock();
+    }
+    discardSpare();
     int _ = keep(0);
   }
 

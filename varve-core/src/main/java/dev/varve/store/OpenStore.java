@@ -12,6 +12,7 @@ import dev.varve.kv.Codec;
 import dev.varve.kv.DirectoryPlace;
 import dev.varve.kv.DiskSpace;
 import dev.varve.kv.Durability;
+import dev.varve.kv.EraseReport;
 import dev.varve.kv.ExpiringKeyspace;
 import dev.varve.kv.ExportReport;
 import dev.varve.kv.FeedConsumer;
@@ -67,6 +68,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +78,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
@@ -87,6 +90,10 @@ import org.jspecify.annotations.Nullable;
 public final class OpenStore implements ImportJournal.Host {
   final Clones clones = new Clones();
   private final StoreCore core;
+
+  /// Comes before all other locks.
+  private final ReentrantLock erasing = new ReentrantLock();
+
   private final ForkCheck forkCheck;
   private final RecoveryReport recovery;
   private final NamedSnapshots namedSnapshots;
@@ -622,6 +629,18 @@ public final class OpenStore implements ImportJournal.Host {
     core.pipeline().requireUsable();
     new EngineSwitch(core, own.keyspace(), options, new ThrottledListener(listener, core.clock()))
         .run();
+  }
+
+  @Override
+  public EraseReport erase(Collection<Keyspace> keyspaces, ProgressListener listener) {
+    core.pipeline().requireUsable();
+    List<KeyspaceState> own = keyspaces.stream().map(each -> own(each).keyspace()).toList();
+    erasing.lock();
+    try {
+      return new Erasure(this, core, new ThrottledListener(listener, core.clock())).run(own);
+    } finally {
+      erasing.unlock();
+    }
   }
 
   @Override

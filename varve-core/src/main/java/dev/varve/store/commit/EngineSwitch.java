@@ -75,6 +75,7 @@ public final class EngineSwitch {
   private @Nullable NextEngine next;
   private long copied;
   private boolean done;
+  private boolean rewrites;
 
   public EngineSwitch(
       StoreCore store, KeyspaceState keyspace, KeyspaceOptions options, ProgressListener listener) {
@@ -83,6 +84,14 @@ public final class EngineSwitch {
     this.listener = listener;
     this.begun = store.clock().nanos();
     this.from = keyspace;
+  }
+
+  /// Returns a switch that only copies a keyspace into new files.
+  public static EngineSwitch rewriting(
+      StoreCore store, KeyspaceState keyspace, ProgressListener listener) {
+    EngineSwitch copy = new EngineSwitch(store, keyspace, keyspace.latest().options(), listener);
+    copy.rewrites = true;
+    return copy;
   }
 
   /// As [dev.varve.kv.Store#switchEngine(dev.varve.kv.Keyspace, KeyspaceOptions,
@@ -100,7 +109,7 @@ public final class EngineSwitch {
   }
 
   private void requireOther() {
-    if (from.options().equals(options)) {
+    if (!rewrites && from.options().equals(options)) {
       throw new UsageException(
           "the keyspace '"
               + from.name()
@@ -271,15 +280,14 @@ public final class EngineSwitch {
       awaitRoom(target, part.byteSize());
       store
           .pipeline()
-          .applyAside(
-              sequence -> {
-                long end = store.clock().nanos() + TURN_NANOS;
-                do {
-                  put(target, sequence, entries);
-                  more[0] = entries.next();
-                } while (more[0] && store.clock().nanos() < end);
-                target.state().finish(sequence);
-              });
+          .applyAside(sequence -> {
+            long end = store.clock().nanos() + TURN_NANOS;
+            do {
+              put(target, sequence, entries);
+              more[0] = entries.next();
+            } while (more[0] && store.clock().nanos() < end);
+            target.state().finish(sequence);
+          });
       requireSound(target);
     }
   }

@@ -253,11 +253,10 @@ public final class Flusher {
    */
   private static boolean hasUnnamedFiles(Moment moment) {
     return moment.keyspaces.stream()
-        .anyMatch(
-            each ->
-                each.engineState().length == 0
-                    && each.engine().flushedThrough() > 0
-                    && each.engine().stats().fileBytes() > 0);
+        .anyMatch(each ->
+            each.engineState().length == 0
+                && each.engine().flushedThrough() > 0
+                && each.engine().stats().fileBytes() > 0);
   }
 
   /// Why the last flush in the background failed, or null.
@@ -514,6 +513,39 @@ public final class Flusher {
     log.checkpoint(through, segments.firstKept());
     if (restAsked.compareAndSet(false, true)) {
       store.background().submitAfter(REST_AFTER, this::rest);
+    }
+  }
+
+  /// Continues the log in new files, flushes, and deletes the old files instead of recycling them.
+  /// Returns false if some of them must stay for readers of the log.
+  ///
+  /// @throws StoreIoException if an I/O error occurs
+  public boolean eraseLog(ProgressListener listener) {
+    lock.lock();
+    try {
+      // Taking a lane starts the log.
+      store.pipeline().unlock(store.pipeline().lock());
+      List<Long> fresh = log.startAfresh();
+      while (!flushLocked(listener, null, false)) {
+        // A keyspace was dropped meanwhile.
+      }
+      LogHistory.Kept segments = segments(flushedThrough);
+      catalog.write(segments);
+      log.retire(segments.firstKept());
+      return log.ranges().stream().noneMatch(each -> each.number() < fresh.get(each.lane()));
+    } catch (NoSpaceException e) {
+      requireSound();
+      throw new DiskFullException(
+          "the disk of "
+              + store.directory()
+              + " is full, so its log was not erased; free disk space and try again",
+          e);
+    } catch (IOException e) {
+      requireSound();
+      throw new StoreIoException("the store in " + store.directory() + " cannot erase its log", e);
+    } finally {
+      log.resumeRecycling();
+      lock.unlock();
     }
   }
 

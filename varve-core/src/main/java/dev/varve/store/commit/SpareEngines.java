@@ -80,7 +80,7 @@ public final class SpareEngines {
   }
 
   /// Closes the engines that nobody reads any more, and looks again later for others.
-  void look() {
+  public void look() {
     try {
       endUnread();
     } finally {
@@ -95,10 +95,9 @@ public final class SpareEngines {
       long oldest = store.moments().readable()[0];
       unread =
           leaving.stream()
-              .filter(
-                  each ->
-                      (oldest >= each.made.since() && each.old.runs().isEmpty())
-                          || each.made.latest().isDropped())
+              .filter(each ->
+                  (oldest >= each.made.since() && each.old.runs().isEmpty())
+                      || each.made.latest().isDropped())
               .toList();
       leaving.removeAll(unread);
       unread.forEach(each -> ending.add(each.old));
@@ -149,6 +148,11 @@ public final class SpareEngines {
   private void delete(int files) throws IOException {
     List<String> names = store.fileSystem().list(store.directory());
     ObsoleteFiles.delete(store, ObsoleteFiles.of(files, names));
+  }
+
+  /// Returns whether the files of a replaced engine still exist, because older snapshots read them.
+  public synchronized boolean areRead() {
+    return !leaving.isEmpty() || !ending.isEmpty();
   }
 
   /// The numbers of their files.

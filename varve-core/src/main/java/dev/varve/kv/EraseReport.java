@@ -1,0 +1,21 @@
+package dev.varve.kv;
+
+import java.util.List;
+
+/// What still holds deleted data after [Store#erase].
+///
+/// @param readers whether open snapshots, transactions or cursors keep the old files, which are
+///   deleted when the last of them closes
+/// @param log whether the log keeps old commits, for the consumers or for the options
+///   `history-bytes` and `history-age`
+/// @param consumers the change-feed consumers that have not read all those commits, among them
+///   backup directories that archive the log
+/// @param snapshots the named snapshots, each of which is a copy of the data
+public record EraseReport(
+    boolean readers, boolean log, List<String> consumers, List<String> snapshots) {
+  /// Copies the lists.
+  public EraseReport {
+    consumers = List.copyOf(consumers);
+    snapshots = List.copyOf(snapshots);
+  }
+}
