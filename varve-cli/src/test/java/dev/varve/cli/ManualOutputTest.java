@@ -18,6 +18,7 @@ final class ManualOutputTest {
   @ValueSource(
       strings = {
         "tutorials/java.md",
+        "tutorials/memory.md",
         "data/loading.md",
         "reference/cli.md",
         "reference/types.md",

@@ -20,7 +20,7 @@ final class BlockInput extends IndexInput implements RandomAccessInput {
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
-  private static final ValueLayout.OfFloat FLOAT =
+  static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final byte[] NO_BLOCK = {};
 
@@ -138,6 +138,28 @@ final class BlockInput extends IndexInput implements RandomAccessInput {
     byte[] bytes = new byte[count * Float.BYTES];
     readBytes(bytes, 0, bytes.length);
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asFloatBuffer().get(into, offset, count);
+  }
+
+  void readLongs(long at, long[] into, int count) throws IOException {
+    if (memory != null) {
+      MemorySegment.copy(memory, LONG, at, into, 0, count);
+      return;
+    }
+    byte[] bytes = new byte[count * Long.BYTES];
+    readBytes(at, bytes, 0, bytes.length);
+    ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).asLongBuffer().get(into, 0, count);
+  }
+
+  /// Loads the start of a range into the processor's cache. The result means nothing, but the
+  /// caller must keep it, or the compiler removes the loads.
+  int touch(long at, int bytes) {
+    MemorySegment copy = memory;
+    return copy == null
+        ? 0
+        : copy.get(ValueLayout.JAVA_BYTE, at)
+            + copy.get(ValueLayout.JAVA_BYTE, at + Math.min(bytes - 1, 64))
+            + copy.get(ValueLayout.JAVA_BYTE, at + Math.min(bytes - 1, 128))
+            + copy.get(ValueLayout.JAVA_BYTE, at + Math.min(bytes - 1, 192));
   }
 
   @Override

@@ -1,23 +1,19 @@
 package dev.varve.search;
 
-import dev.varve.sql.function.vector.Distances;
 import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
-/// Estimates a segment's scores from its codes. Vectors that are too near each other for their
-/// codes to tell them apart get their true score.
+/// Estimates scores from codes while a graph is built. Vectors that are too near each other for
+/// their codes to tell them apart get their true score.
 final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
   private static final int EVEN_BYTES = 0x00ff_00ff;
 
   /// A squared distance is estimated only if it is this many times the squared rounding error.
   private static final double SIGNAL_MIN = 64;
 
-  /// How many standard deviations of its error [#ceiling] adds to an estimate.
-  private static final double DEVIATIONS = 4;
-
   private final VectorSpace space;
-  private final Codes codes;
+  private final CodeTable codes;
   private final Quantizer quantizer;
   private final SpaceScorer exact;
   private final int words;
@@ -32,9 +28,6 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
   private double squares;
   private double squaredLength;
 
-  /// The factor by which the target was scaled before it was encoded.
-  private double scale = 1;
-
   /// The target, if it is a vector of the segment that `exact` has not read yet.
   private int unread = -1;
 
@@ -42,36 +35,16 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
   private int prefetched;
 
   /// Creates a scorer whose target is set with [#setScoringOrdinal].
-  CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes) {
-    this(space, vectors, codes, new SpaceScorer(space, vectors));
-  }
-
-  private CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes, SpaceScorer exact) {
+  CodeScorer(VectorSpace space, FloatVectorValues vectors, CodeTable codes) {
     super(vectors);
     this.space = space;
     this.codes = codes;
-    this.exact = exact;
+    exact = new SpaceScorer(space, vectors);
     quantizer = codes.quantizer();
     words = quantizer.words;
     scratch = new int[quantizer.codeLength()];
     even = new int[words];
     odd = new int[words];
-  }
-
-  /// Creates a scorer for a query.
-  CodeScorer(VectorSpace space, FloatVectorValues vectors, Codes codes, float[] target) {
-    this(space, vectors, codes, new SpaceScorer(space, vectors, target));
-    float[] scaled = target;
-    // The order of inner products does not depend on the target's length, but their errors do.
-    double length = space.metric == Metric.DOT ? Math.sqrt(Distances.dot(target, target)) : 0;
-    if (length > 0) {
-      scale = quantizer.length / length;
-      scaled = new float[target.length];
-      for (int i = 0; i < scaled.length; i++) {
-        scaled[i] = (float) (target[i] * scale);
-      }
-    }
-    aim(quantizer.encode(scaled), 0);
   }
 
   @Override
@@ -111,16 +84,6 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
     return sum;
   }
 
-  @Override
-  public float score(int ordinal) throws IOException {
-    return estimate(ordinal, false);
-  }
-
-  /// Returns a score that the true one is very unlikely to exceed.
-  float ceiling(int ordinal) throws IOException {
-    return estimate(ordinal, true);
-  }
-
   float trueScore(int ordinal) throws IOException {
     if (unread >= 0) {
       exact.setScoringOrdinal(unread);
@@ -129,7 +92,8 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
     return exact.score(ordinal);
   }
 
-  private float estimate(int ordinal, boolean optimistic) throws IOException {
+  @Override
+  public float score(int ordinal) throws IOException {
     int[] code = codes.array(ordinal, scratch);
     int offset = codes.offset(ordinal);
     int fields = offset + words;
@@ -145,18 +109,11 @@ final class CodeScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRa
     if (distance <= SIGNAL_MIN * elements * variance) {
       return trueScore(ordinal);
     }
-    if (optimistic) {
-      distance -= elements * variance + 2 * DEVIATIONS * Math.sqrt(distance * variance);
+    if (space.metric != Metric.DOT) {
+      return (float) -distance;
     }
-    return space.scoreOf(
-        switch (space.metric) {
-          case COSINE -> 1 - distance / 2;
-          case DOT -> {
-            float other = Float.intBitsToFloat(code[fields + Quantizer.SQUARED_LENGTH]);
-            yield (squaredLength + other - distance) / (2 * scale);
-          }
-          default -> distance;
-        });
+    float other = Float.intBitsToFloat(code[fields + Quantizer.SQUARED_LENGTH]);
+    return (float) ((squaredLength + other - distance) / 2);
   }
 
   @Override

@@ -13,58 +13,61 @@ import java.nio.ByteOrder;
 import org.apache.lucene.index.FloatVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/// The codes of a complete segment: on the heap if the memory budget allows, otherwise in a mapped
-/// spill file, which the operating system can page out.
+/// The codes with which a graph is built: on the heap if the memory budget allows, otherwise in a
+/// mapped spill file, which the operating system can page out.
 ///
 /// @threads any, until it is closed
-interface CodeTable extends Codes, Closeable {
+interface CodeTable extends Closeable {
   long HEAP_BYTES_MAX = 1L << 30;
   int INTS_PER_CACHE_LINE = 16;
 
-  /// Sees each vector as it is encoded, and may throw to cancel.
-  interface Observer {
-    void accept(int ordinal, float[] vector);
+  Quantizer quantizer();
+
+  /// Returns the array that holds a code at its [#offset]. That may be `scratch`, filled with a
+  /// copy.
+  int[] array(int ordinal, int[] scratch);
+
+  default int offset(int ordinal) {
+    return 0;
   }
+
+  /// Starts loading a code into the processor's cache. The result means nothing, but the caller
+  /// must keep it, or the compiler removes the load.
+  int prefetch(int ordinal);
 
   @Override
   void close();
 
   /// Encodes all vectors. Returns null if there is neither memory nor disk space for the codes.
   static @Nullable CodeTable of(
-      Quantizer quantizer,
-      FloatVectorValues vectors,
-      Store store,
-      Resources resources,
-      Observer observer)
+      Quantizer quantizer, FloatVectorValues vectors, Store store, Resources resources)
       throws IOException {
     long bytes = (long) Integer.BYTES * quantizer.codeLength() * vectors.size();
     // As much again must stay free for the other caches.
     if (bytes > HEAP_BYTES_MAX || !resources.tryReserve(store, 2 * bytes)) {
-      return store.keyProvider().isPresent() ? null : inFile(quantizer, vectors, store, observer);
+      return store.keyProvider().isPresent() ? null : inFile(quantizer, vectors, store);
     }
     CodeTable table = null;
     try {
-      table = new OnHeap(quantizer, encode(quantizer, vectors, observer), resources);
+      table = new OnHeap(quantizer, encode(quantizer, vectors), resources);
       return table;
     } finally {
       resources.release(table == null ? 2 * bytes : bytes);
     }
   }
 
-  private static int[] encode(Quantizer quantizer, FloatVectorValues vectors, Observer observer)
-      throws IOException {
+  private static int[] encode(Quantizer quantizer, FloatVectorValues vectors) throws IOException {
     int length = quantizer.codeLength();
     int[] codes = new int[length * vectors.size()];
     for (int i = 0; i < vectors.size(); i++) {
       float[] vector = vectors.vectorValue(i);
-      observer.accept(i, vector);
       System.arraycopy(quantizer.encode(vector), 0, codes, i * length, length);
     }
     return codes;
   }
 
   private static @Nullable CodeTable inFile(
-      Quantizer quantizer, FloatVectorValues vectors, Store store, Observer observer) {
+      Quantizer quantizer, FloatVectorValues vectors, Store store) {
     ByteBuffer code =
         ByteBuffer.allocate(Integer.BYTES * quantizer.codeLength()).order(ByteOrder.nativeOrder());
     SpillFile spill = null;
@@ -73,7 +76,6 @@ interface CodeTable extends Codes, Closeable {
       spill = store.createSpillFile();
       for (int i = 0; i < vectors.size(); i++) {
         float[] vector = vectors.vectorValue(i);
-        observer.accept(i, vector);
         code.asIntBuffer().put(quantizer.encode(vector));
         spill.output().write(code.array());
       }

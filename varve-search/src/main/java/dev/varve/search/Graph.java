@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// An HNSW graph on the heap, whose nodes have their levels from the start.
@@ -15,11 +16,19 @@ final class Graph {
   /// Level 0 is stored in arrays of this many nodes.
   private static final int PAGE_NODES = 1024;
 
+  private static final int ENTRIES_MAX = 160;
+
   final int size;
   final int links;
 
   /// The first node of the top level.
   final int entry;
+
+  /// All nodes of one high level. Greedy steps from a single node can stay in the wrong cluster, so
+  /// a search starts at the nearest of these.
+  final int[] entries;
+
+  final int entryLevel;
 
   /// A list is the number of its links, followed by space for the most that it may have.
   private final int[][] bottom;
@@ -43,6 +52,12 @@ final class Graph {
       }
     }
     entry = highest;
+    int level = level(highest);
+    while (level > 1 && nodesOf(level - 1).length <= ENTRIES_MAX) {
+      level--;
+    }
+    entryLevel = level;
+    entries = level == 0 ? new int[] {highest} : nodesOf(level);
     for (int i = 0; i < LOCKS; i++) {
       locks[i] = new Object();
     }
@@ -52,6 +67,11 @@ final class Graph {
   int level(int node) {
     int[] lists = upper[node];
     return lists == null ? 0 : lists.length / (links + 1);
+  }
+
+  /// Returns the nodes that are on a level.
+  int[] nodesOf(int level) {
+    return IntStream.range(0, size).filter(node -> level(node) >= level).toArray();
   }
 
   int capacity(int level) {

@@ -52,15 +52,23 @@ final class GraphBuilder {
     overflow = new long[nodes.length];
   }
 
-  /// Builds a graph on all processors.
+  /// Builds a graph, on all processors if `parallel`.
   static Graph build(
       VectorOptions options,
       Repeats repeats,
       IOSupplier<UpdateableRandomVectorScorer> scorers,
+      boolean parallel,
       IORunnable checkAborted)
       throws IOException {
     Graph graph = new Graph(repeats.size(), options.links, repeats::isCopy);
-    int processors = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
+    int processors =
+        parallel ? Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors()) : 1;
+    GraphBuilder first = new GraphBuilder(graph, repeats, scorers.get(), options.efConstruction);
+    for (int node : graph.entries) {
+      if (node != graph.entry) {
+        first.add(node, graph.entry, graph.level(graph.entry));
+      }
+    }
     AtomicInteger next = new AtomicInteger();
     List<Callable<Boolean>> workers = new ArrayList<>();
     while (workers.size() < Math.clamp(graph.size / NODES_PER_THREAD_MIN, 1, processors)) {
@@ -78,8 +86,10 @@ final class GraphBuilder {
     try {
       for (int node = next.getAndIncrement(); node < graph.size; node = next.getAndIncrement()) {
         checkAborted.run();
-        if (node != graph.entry && !repeats.isCopy(node)) {
-          add(node);
+        if (node != graph.entry
+            && graph.level(node) < Math.max(1, graph.entryLevel)
+            && !repeats.isCopy(node)) {
+          add(node, nearestEntry(node), Math.max(0, graph.entryLevel - 1));
         }
       }
       return true;
@@ -115,10 +125,20 @@ final class GraphBuilder {
     return NumericUtils.sortableIntToFloat(~(int) (candidate >> 32));
   }
 
-  private void add(int node) throws IOException {
+  private int nearestEntry(int node) throws IOException {
+    scorer.setScoringOrdinal(node);
+    long best = Long.MAX_VALUE;
+    for (int entry : graph.entries) {
+      best = Math.min(best, candidate(entry, scorer.score(entry)));
+    }
+    return node(best);
+  }
+
+  /// Links a node, searching down from another that is on a level at least as high as its own.
+  private void add(int node, int from, int top) throws IOException {
     int[][] chosen = new int[graph.level(node) + 1][];
-    int start = graph.entry;
-    for (int level = graph.level(graph.entry); level >= 0; level--) {
+    int start = from;
+    for (int level = top; level >= 0; level--) {
       search(level, node, start, level < chosen.length ? beam.length : 1);
       start = node(beam[0]);
       if (level < chosen.length) {

@@ -20,13 +20,17 @@ import org.jspecify.annotations.Nullable;
 /// Checks an index's stored files, and that each row outside the tail has one current document.
 record IndexCheck(Layout<?> layout, DerivedView view, Tail<?> tail) {
   Map<String, Long> run() throws IOException {
+    if (tail.isWhole) {
+      return Map.of();
+    }
     // Separate handles make the check read the store, not the queries' copies.
     SnapshotDirectory directory =
-        new SnapshotDirectory(new OpenFiles(view.statement().store(), new Resources()));
+        new SnapshotDirectory(new OpenFiles(view.statement().store(), new Resources()), layout);
     try (IndexReader reader = directory.open(Manifest.decode(view.get(Manifest.KEY)), null)) {
       long documents = 0;
       for (LeafReaderContext leaf : reader.leaves()) {
         leaf.reader().checkIntegrity();
+        layout.verify(leaf.reader());
         documents += countCurrent(leaf.reader());
       }
       return compareRows(reader, documents);
@@ -50,7 +54,7 @@ record IndexCheck(Layout<?> layout, DerivedView view, Tail<?> tail) {
     try (RowCursor rows = view.scan()) {
       while (rows.next()) {
         @Nullable Object[] values = view.values(rows);
-        if (tail.contains(view.key(rows)) || layout.fields(values).isEmpty()) {
+        if (values == null || tail.contains(view.key(rows)) || layout.fields(values).isEmpty()) {
           continue;
         }
         if (contains(

@@ -4,8 +4,10 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Reads and validates an index's `WITH` options.
 record IndexOptions(Index index) {
@@ -33,8 +35,24 @@ record IndexOptions(Index index) {
     return value;
   }
 
-  int number(String name, int absent, int min, int max) {
+  /// Returns a number for each of some columns, which are all `min` by default.
+  List<Integer> numbers(String name, int count, int min, int max) {
     String text = index.options().get(name);
+    if (text == null) {
+      return Collections.nCopies(count, min);
+    }
+    List<String> parts = List.of(text.split(",", -1));
+    if (parts.size() != count) {
+      throw invalid(name + " must list one number for each of the " + count + " columns");
+    }
+    return parts.stream().map(part -> parse(name, part.strip(), min, min, max)).toList();
+  }
+
+  int number(String name, int absent, int min, int max) {
+    return parse(name, index.options().get(name), absent, min, max);
+  }
+
+  private static int parse(String name, @Nullable String text, int absent, int min, int max) {
     int value = text == null ? absent : text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
     if (value < min || value > max) {
       throw invalid(name + " must be an integer from " + min + " to " + max + ", not " + text);

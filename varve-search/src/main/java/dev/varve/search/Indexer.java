@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,8 @@ final class Indexer {
   private static final long POLL_MILLIS = 20;
   private static final long CLOSE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  private static final long CONVERSION_WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private interface Work {
     void run(SegmentWriter writer) throws IOException;
   }
@@ -62,6 +65,7 @@ final class Indexer {
   private @Nullable ScheduledFuture<?> scheduled;
   private volatile long changedNanos;
   private volatile long appliedNanos = System.nanoTime();
+  private volatile long closedNanos;
   private volatile boolean merged;
   private volatile boolean compacting;
   private volatile boolean failing;
@@ -99,9 +103,11 @@ final class Indexer {
   }
 
   /// Resumes the work that an earlier process left, when a query finds it before any commit does.
-  void found(int changes) {
-    if (changes >= BACKLOG_DUE && !storage.isReadOnly() && !counted.getAndSet(true)) {
-      backlog.addAndGet(changes);
+  void found(int changes, boolean obsolete) {
+    if ((obsolete || changes >= BACKLOG_DUE)
+        && !storage.isReadOnly()
+        && (!counted.getAndSet(true) || (obsolete && !failing && !compacting))) {
+      backlog.accumulateAndGet(Math.max(changes, BACKLOG_DUE), Math::max);
       schedule(0);
     }
   }
@@ -171,64 +177,94 @@ final class Indexer {
     }
   }
 
+  private static void warn(String message, @Nullable Throwable cause) {
+    System.getLogger(Indexer.class.getName()).log(System.Logger.Level.WARNING, message, cause);
+  }
+
   private void failed(Throwable cause) {
     if (closed || storage.isDropped() || cause instanceof StoreClosedException) {
       return;
     }
     if (!failing) {
-      System.getLogger(Indexer.class.getName())
-          .log(
-              System.Logger.Level.WARNING,
-              "cannot update index "
-                  + name
-                  + "; its queries stay correct, but slow down until a retry succeeds",
-              cause);
+      warn(
+          "cannot update index "
+              + name
+              + "; its queries stay correct, but slow down until a retry succeeds",
+          cause);
     }
     failing = true;
     schedule(DELAY_MILLIS);
   }
 
   private void catchUp(SegmentWriter out, Runnable checkCancelled) throws IOException {
+    if (out.needsRows()) {
+      convert(out, checkCancelled);
+    }
     List<DerivedView.Change> applied;
     do {
       backlog.set(0);
       merged = false;
       appliedNanos = System.nanoTime();
       applied =
-          storage.read(
-              view -> {
-                List<DerivedView.Change> changes = view.changes(CHANGES_PER_COMMIT);
-                byte[] previous = null;
-                for (DerivedView.Change change : changes) {
-                  checkCancelled.run();
-                  if (!Arrays.equals(previous, change.rowKey())) {
-                    previous = change.rowKey();
-                    out.put(previous, view.values(previous));
-                  }
-                }
-                return changes;
-              });
+          storage.read(view -> {
+            List<DerivedView.Change> changes = view.changes(CHANGES_PER_COMMIT);
+            byte[] previous = null;
+            for (DerivedView.Change change : changes) {
+              checkCancelled.run();
+              if (!Arrays.equals(previous, change.rowKey())) {
+                previous = change.rowKey();
+                out.put(previous, view.values(previous));
+              }
+            }
+            return changes;
+          });
       out.publish(applied);
     } while (applied.size() >= CHANGES_PER_COMMIT);
     failing = false;
   }
 
+  /// Builds an index of an earlier format again. Closing gives that some time, so that brief
+  /// processes convert small indexes.
+  private void convert(SegmentWriter out, Runnable checkCancelled) throws IOException {
+    Runnable check =
+        () -> {
+          checkCancelled.run();
+          if (closed && System.nanoTime() - closedNanos > CONVERSION_WAIT_NANOS) {
+            failing = true;
+            if (!storage.isDropped()) {
+              warn(
+                  "index " + name + " is slow until it is converted; run optimize_index on it",
+                  null);
+            }
+            throw new CancellationException();
+          }
+        };
+    boolean before = compacting;
+    compacting = true;
+    try {
+      addAllRows(out, check);
+      out.compact(check);
+    } finally {
+      compacting = before;
+    }
+  }
+
+  private void addAllRows(SegmentWriter out, Runnable checkCancelled) {
+    out.startBulk();
+    storage.read(view -> {
+      try (RowCursor rows = view.scan()) {
+        while (rows.next()) {
+          checkCancelled.run();
+          out.put(view.key(rows), view.values(rows));
+        }
+      }
+      return view;
+    });
+  }
+
   void build(Runnable checkCancelled) {
     try {
-      compact(
-          checkCancelled,
-          out ->
-              storage.read(
-                  view -> {
-                    out.startBulk();
-                    try (RowCursor rows = view.scan()) {
-                      while (rows.next()) {
-                        checkCancelled.run();
-                        out.put(view.key(rows), view.values(rows));
-                      }
-                    }
-                    return view;
-                  }));
+      compact(checkCancelled, out -> addAllRows(out, checkCancelled));
     } catch (RuntimeException e) {
       // A table that was rewritten or truncated meanwhile has filled the index's new space.
       if (!storage.isDropped()) {
@@ -258,12 +294,11 @@ final class Indexer {
     try {
       check.run();
       compacting = true;
-      write(
-          out -> {
-            first.run(out);
-            out.compact(check);
-            catchUp(out, check);
-          });
+      write(out -> {
+        first.run(out);
+        out.compact(check);
+        catchUp(out, check);
+      });
       return requireNonNull(writer).segments();
     } finally {
       compacting = false;
@@ -301,18 +336,18 @@ final class Indexer {
   /// Applies a due backlog and lets short merges finish, so that brief processes also make
   /// progress.
   void close(boolean dropped) {
+    closedNanos = System.nanoTime() - (dropped ? CONVERSION_WAIT_NANOS : 0);
     closed = true;
     unschedule();
     lock.lock();
     try {
       if (!dropped && !failing && (writer != null || backlog.get() >= BACKLOG_DUE)) {
-        write(
-            out -> {
-              catchUp(out, () -> {});
-              long start = System.nanoTime();
-              out.awaitMerges(() -> System.nanoTime() - start < CLOSE_WAIT_NANOS);
-              out.publish(List.of());
-            });
+        write(out -> {
+          catchUp(out, () -> {});
+          long start = System.nanoTime();
+          out.awaitMerges(() -> System.nanoTime() - start < CLOSE_WAIT_NANOS);
+          out.publish(List.of());
+        });
       }
     } catch (RuntimeException _) {
       // The changes stay recorded for the next process.

@@ -41,7 +41,7 @@ final class LuceneIndex<D> implements DerivedIndex {
     this.resources = resources;
     store = storage.store();
     OpenFiles files = new OpenFiles(store, resources);
-    directory = new SnapshotDirectory(files);
+    directory = new SnapshotDirectory(files, layout);
     indexer = new Indexer(name, layout, storage, files, resources);
   }
 
@@ -57,10 +57,10 @@ final class LuceneIndex<D> implements DerivedIndex {
         && known.reader().tryIncRef()) {
       return layout.search(view, known.reader(), knownTail);
     }
-    Tail<D> tail =
-        new Tail<>(layout, view, knownTail, store.options().memory().bytes() / TAIL_BUDGET_SHARE);
-    indexer.found(tail.size());
     Manifest manifest = Manifest.decode(view.get(Manifest.KEY));
+    long tailBytes = store.options().memory().bytes() / TAIL_BUDGET_SHARE;
+    Tail<D> tail = new Tail<>(layout, view, manifest.isObsolete(), knownTail, tailBytes);
+    indexer.found(tail.size(), manifest.isObsolete());
     return layout.search(
         view, SnapshotDirectory.at(view, () -> acquire(version, manifest, tail)), tail);
   }
@@ -104,8 +104,14 @@ final class LuceneIndex<D> implements DerivedIndex {
     indexer.build(checkCancelled);
   }
 
-  int optimize(Runnable checkCancelled) {
-    return indexer.optimize(checkCancelled);
+  @Override
+  public int optimize(Runnable checkCancelled) {
+    int segments = indexer.optimize(checkCancelled);
+    synchronized (this) {
+      // The cached reader keeps copies of the old files.
+      evict();
+    }
+    return segments;
   }
 
   @Override

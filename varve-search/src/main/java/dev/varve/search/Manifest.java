@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The files of an index's current Lucene commit. An index without a manifest has generation 0 and
 /// no files.
-record Manifest(long generation, long nextFileId, Map<String, File> files) {
+record Manifest(int format, long generation, long nextFileId, Map<String, File> files) {
   static final byte[] KEY = {1};
-  private static final int FORMAT = 1;
+  static final int FORMAT = 2;
   private static final byte BLOCK_PREFIX = 2;
 
   /// With its key, a block fits a B+Tree leaf that takes one read.
@@ -32,11 +32,11 @@ record Manifest(long generation, long nextFileId, Map<String, File> files) {
 
   static Manifest decode(byte @Nullable [] stored) {
     if (stored == null) {
-      return new Manifest(0, 1, Map.of());
+      return new Manifest(FORMAT, 0, 1, Map.of());
     }
     ByteBuffer in = ByteBuffer.wrap(stored);
     int format = in.getInt();
-    if (format != FORMAT) {
+    if (format < 1 || format > FORMAT) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED,
           "expected search index format "
@@ -45,7 +45,7 @@ record Manifest(long generation, long nextFileId, Map<String, File> files) {
               + format
               + "; upgrade Varve or create the index again");
     }
-    Manifest manifest = new Manifest(in.getLong(), in.getLong(), new HashMap<>());
+    Manifest manifest = new Manifest(format, in.getLong(), in.getLong(), new HashMap<>());
     while (in.hasRemaining()) {
       byte[] name = new byte[Byte.toUnsignedInt(in.get())];
       in.get(name);
@@ -54,18 +54,27 @@ record Manifest(long generation, long nextFileId, Map<String, File> files) {
     return manifest;
   }
 
+  long bytes() {
+    return files.values().stream().mapToLong(File::length).sum();
+  }
+
+  /// Returns whether the files are those of an earlier release. Nothing reads them: queries examine
+  /// the rows until the index has been built again.
+  boolean isObsolete() {
+    return format < FORMAT;
+  }
+
   /// Lucene's file names are short and ASCII.
   byte[] encode() {
     ByteBuffer out =
         ByteBuffer.allocate(
             20 + files.keySet().stream().mapToInt(name -> name.length() + 17).sum());
-    out.putInt(FORMAT).putLong(generation).putLong(nextFileId);
-    files.forEach(
-        (name, file) ->
-            out.put((byte) name.length())
-                .put(name.getBytes(UTF_8))
-                .putLong(file.id())
-                .putLong(file.length()));
+    out.putInt(format).putLong(generation).putLong(nextFileId);
+    files.forEach((name, file) ->
+        out.put((byte) name.length())
+            .put(name.getBytes(UTF_8))
+            .putLong(file.id())
+            .putLong(file.length()));
     return out.array();
   }
 }

@@ -15,17 +15,16 @@ final class PluginAnalyzers {
   private final ServiceLoader<AnalyzerPlugin> plugins = ServiceLoader.load(AnalyzerPlugin.class);
   private final Map<String, TextAnalyzer> loaded = new ConcurrentHashMap<>();
 
-  /// Returns the analyzer `PLUGIN.ANALYZER`, or throws an error that names the index and the
-  /// plugin.
-  TextAnalyzer get(String index, String qualified) {
-    return loaded.computeIfAbsent(qualified.toLowerCase(Locale.ROOT), name -> load(index, name));
+  /// Returns the analyzer `PLUGIN.ANALYZER`, or throws an error that names its user and the plugin.
+  TextAnalyzer get(String user, String qualified) {
+    return loaded.computeIfAbsent(qualified.toLowerCase(Locale.ROOT), name -> load(user, name));
   }
 
-  private synchronized TextAnalyzer load(String index, String qualified) {
+  private synchronized TextAnalyzer load(String user, String qualified) {
     String[] parts = qualified.split("\\.", 2);
     String needs =
-        "index %s needs the analyzer %s of the plugin %s"
-            .formatted(Names.quote(index), Names.quote(parts[1]), Names.quote(parts[0]));
+        "%s needs the analyzer %s of the plugin %s"
+            .formatted(user, Names.quote(parts[1]), Names.quote(parts[0]));
     Map<String, Analyzer> analyzers;
     try {
       analyzers =

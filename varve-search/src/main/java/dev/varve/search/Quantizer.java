@@ -6,11 +6,11 @@ import java.util.Arrays;
 import org.apache.lucene.index.FloatVectorValues;
 import org.jspecify.annotations.Nullable;
 
-/// Turns the vectors of one segment into *codes*, which have one byte for each dimension.
+/// Turns vectors into the codes with which their graph is built, of one byte for each dimension.
 ///
 /// A code is an array of ints. It holds a vector's difference from the segment's centre, in steps
-/// that suit that vector, followed by the fields that the constants here locate. Codes are never
-/// stored in the index, so their layout can change freely.
+/// that suit that vector, followed by the fields that the constants here locate. The index stores
+/// the shorter codes of a [Codebook] instead, so this layout can change freely.
 final class Quantizer {
   /// The byte that stands for no difference. The sum of two products of bytes up to twice this
   /// value fits in 16 bits, which [CodeScorer] relies on.
@@ -41,36 +41,40 @@ final class Quantizer {
   /// The ints of a code that hold its bytes.
   final int words;
 
-  /// The length of a typical vector.
-  final double length;
-
   private final Metric metric;
   private final float[] centre;
 
-  private Quantizer(Metric metric, float[] centre, double length) {
+  private Quantizer(Metric metric, float[] centre) {
     this.metric = metric;
     this.centre = centre;
-    this.length = length;
+
     words = Math.ceilDiv(centre.length, Integer.BYTES);
   }
 
-  /// Returns a quantizer for these vectors, or null if codes do not suit them. The centre is the
-  /// median of a sample, so that outliers do not move it.
+  /// Returns a quantizer for these vectors, or null if codes do not suit them.
   static @Nullable Quantizer of(VectorSpace space, FloatVectorValues vectors) throws IOException {
     if (!space.isNative() || space.width() < DIMENSIONS_MIN || vectors.size() < VECTORS_MIN) {
       return null;
     }
+    double[] lengths =
+        Arrays.stream(samples(vectors)).mapToDouble(space::length).sorted().toArray();
+    return space.metric == Metric.DOT && lengths[SAMPLES - 2] >= LENGTH_RATIO_MAX * lengths[1]
+        ? null
+        : new Quantizer(space.metric, centre(vectors));
+  }
+
+  private static float[][] samples(FloatVectorValues vectors) throws IOException {
     float[][] samples = new float[SAMPLES][];
-    double[] lengths = new double[SAMPLES];
     for (int i = 0; i < SAMPLES; i++) {
       samples[i] = vectors.vectorValue((int) ((long) i * vectors.size() / SAMPLES)).clone();
-      lengths[i] = Math.sqrt(Distances.dot(samples[i], samples[i]));
     }
-    Arrays.sort(lengths);
-    if (space.metric == Metric.DOT && lengths[SAMPLES - 2] >= LENGTH_RATIO_MAX * lengths[1]) {
-      return null;
-    }
-    float[] centre = new float[space.width()];
+    return samples;
+  }
+
+  /// Returns the median of a sample, which outliers do not move.
+  static float[] centre(FloatVectorValues vectors) throws IOException {
+    float[][] samples = samples(vectors);
+    float[] centre = new float[vectors.dimension()];
     float[] column = new float[SAMPLES];
     for (int dimension = 0; dimension < centre.length; dimension++) {
       for (int i = 0; i < SAMPLES; i++) {
@@ -79,7 +83,7 @@ final class Quantizer {
       Arrays.sort(column);
       centre[dimension] = column[SAMPLES / 2];
     }
-    return new Quantizer(space.metric, centre, lengths[SAMPLES / 2]);
+    return centre;
   }
 
   /// Returns the ints in a code.

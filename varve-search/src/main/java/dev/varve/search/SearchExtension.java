@@ -1,24 +1,14 @@
 package dev.varve.search;
 
-import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.Arguments;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.function.ScalarFunction;
-import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.session.Extension;
-import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.SqlStore;
-import dev.varve.sql.storage.StatementContext;
-import dev.varve.sql.syntax.Name;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Adds the `text` and `vector` index kinds and their functions to every database. Having this
 /// module on the class path is enough; Lucene is loaded when an index is first used.
@@ -32,10 +22,10 @@ public final class SearchExtension implements Extension {
   @Override
   public void install(SqlStore tables, FunctionRegistry functions) {
     Resources resources = new Resources();
-    tables.register(new TextKind(resources, new PluginAnalyzers()));
+    PluginAnalyzers plugins = new PluginAnalyzers();
+    tables.register(new TextKind(resources, plugins));
     tables.register(new VectorKind(resources));
-    functions.register("match", match(SqlType.DOUBLE, a -> (double) score(a)));
-    functions.register(Scalar.Call.MATCHES, match(SqlType.BOOLEAN, a -> score(a) > 0));
+    new TextFunctions(plugins).install(functions);
     functions.register(
         "knn_search",
         ScalarFunction.of(
@@ -45,7 +35,9 @@ public final class SearchExtension implements Extension {
                 SqlType.of(SqlType.Kind.VECTOR),
                 SqlType.BIGINT,
                 SqlType.TEXT),
-            a -> ((VectorSearch) reader(a)).isNearest(a.vector(0), a.vector(1), a.integer(2)),
+            a ->
+                ((VectorSearch) NamedIndex.find(a.context(), a.text(3)).reader(a.context()))
+                    .isNearest(a.vector(0), a.vector(1), a.integer(2)),
             ScalarFunction.Trait.STABLE));
     functions.register(
         "rrf",
@@ -64,28 +56,6 @@ public final class SearchExtension implements Extension {
             ScalarFunction.Trait.VOLATILE));
   }
 
-  private static ScalarFunction match(SqlType result, ScalarFunction.Body body) {
-    return ScalarFunction.of(
-        result,
-        List.of(SqlType.TEXT),
-        body,
-        ScalarFunction.Trait.VARIADIC,
-        ScalarFunction.Trait.ACCEPTS_NULL,
-        ScalarFunction.Trait.STABLE);
-  }
-
-  /// The arguments are the texts, the query and the index's name.
-  private static float score(Arguments a) {
-    int texts = a.count() - 2;
-    if (!(a.values()[texts] instanceof String query)) {
-      return 0;
-    }
-    @Nullable Object[] values = Arrays.copyOf(a.values(), texts);
-    return a.text(texts + 1).isEmpty()
-        ? TextScorer.withoutIndex(query, values)
-        : ((TextSearch) reader(a)).score(query, values);
-  }
-
   private static double fuse(Arguments a) {
     double score = 0;
     for (Object value : a.values()) {
@@ -101,36 +71,10 @@ public final class SearchExtension implements Extension {
   }
 
   private static long optimize(SqlStore tables, Arguments a) {
-    Target target = target(a);
-    return ((LuceneIndex<?>) tables.derived(target.table(), target.index()))
-        .optimize(a.context()::checkCancelled);
-  }
-
-  private static DerivedIndex.Reader reader(Arguments a) {
-    Target target = target(a);
-    return ((StatementContext) a.context()).derived(target.table(), target.index());
-  }
-
-  private record Target(Table table, Index index) {}
-
-  /// Finds the index that the last argument names, exactly or with its schema.
-  private static Target target(Arguments a) {
-    String text = a.text(a.count() - 1);
-    Schema schema = a.context().schema().unchecked();
-    Name name =
-        text.contains(".") && schema.findIndexOwner(text) == null
-            ? Name.parse(text)
-            : new Name(text, -1);
-    Table table = schema.findIndexOwner(name);
-    if (table != null) {
-      for (Index index : table.indexes()) {
-        if (index.name().equals(name.text())
-            && (index.kind().equals(TextKind.NAME) || index.kind().equals(VectorKind.NAME))) {
-          return new Target(table, index);
-        }
-      }
-    }
-    throw new SqlException(
-        SqlState.UNDEFINED_OBJECT, "there is no text or vector index " + Names.quote(text));
+    return NamedIndex.find(a.context(), a.text(0))
+        .parts(a.context())
+        .mapToLong(part ->
+            tables.derived(part.table(), part.index()).optimize(a.context()::checkCancelled))
+        .sum();
   }
 }

@@ -22,12 +22,14 @@ final class SegmentPolicy extends FilterMergePolicy {
   volatile boolean bulk;
 
   volatile boolean compacting;
+  private final Layout<?> layout;
   private final long segmentBytesMax;
   private final boolean expiring;
 
   /// @param expiring whether rows are deleted in the order in which they came
-  SegmentPolicy(long segmentBytesMax, boolean expiring) {
+  SegmentPolicy(Layout<?> layout, long segmentBytesMax, boolean expiring) {
     super(expiring ? inOrder(segmentBytesMax / MIB) : tiered(segmentBytesMax / MIB));
+    this.layout = layout;
     this.segmentBytesMax = segmentBytesMax;
     this.expiring = expiring;
     // Separate files let a query copy only those that it reads often.
@@ -87,7 +89,9 @@ final class SegmentPolicy extends FilterMergePolicy {
     List<SegmentCommitInfo> group = new ArrayList<>();
     long bytes = 0;
     for (SegmentCommitInfo segment : segments) {
-      long size = size(segment, context);
+      long size =
+          layout.weight(
+              segment.info.maxDoc() - context.numDeletedDocs(segment), size(segment, context));
       if (size > 0.8 * segmentBytesMax && !needsRewrite(segment)) {
         continue;
       }

@@ -1,147 +1,269 @@
 package dev.varve.search;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashSet;
 import java.util.Set;
-import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsReader;
-import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
-import org.apache.lucene.index.CodecReader;
-import org.apache.lucene.index.FloatVectorValues;
-import org.apache.lucene.index.LeafReader;
-import org.apache.lucene.search.ScoreDoc;
-import org.apache.lucene.search.TopKnnCollector;
-import org.apache.lucene.util.Bits;
-import org.apache.lucene.util.hnsw.HnswGraph;
-import org.apache.lucene.util.hnsw.HnswGraphSearcher;
-import org.apache.lucene.util.hnsw.RandomVectorScorer;
-import org.apache.lucene.util.quantization.QuantizedByteVectorValues;
+import org.apache.lucene.util.ArrayUtil;
+import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the documents of one segment that are nearest to a target.
+/// Yields the live documents of a range by rising floor, for as long as it is asked.
+///
+/// It follows the range's graph with a *beam* of the best nodes so far, and widens the beam as
+/// nodes are taken. A range without a graph is scanned, and so is one whose beam has grown to cost
+/// as much.
 final class SegmentSearch {
-  /// A search with codes keeps twice the wanted nodes for re-ranking, and this many more.
-  private static final int SPARE_NODES = 8;
+  /// This many nodes are taken before a beam must be twice as wide as their number.
+  private static final int NODES_OF_ANY_BEAM = 16;
 
-  private final VectorSpace space;
-  private final LeafReader segment;
-  private final float[] target;
-  private final int count;
+  /// A search of a graph compares about this many vectors for each node in its beam.
+  static final int COMPARISONS_PER_NODE = 16;
+
+  private static final int FIRST_SCANNED_NODES = 64;
+
+  final SegmentCodes codes;
+  private final VectorFile.Range range;
   private final Runnable checkCancelled;
-  private final FloatVectorValues vectors;
-  private final @Nullable Bits live;
+
+  /// The nodes that have not been taken, by floor.
+  private NodeHeap found = new NodeHeap();
+
+  private @Nullable Walk walk;
+
+  /// The nodes that the graph has yielded, and how many nodes were taken in all.
+  private final Set<Integer> walked = new HashSet<>();
+
+  private int taken;
+
+  /// The worst node that a scan has found, and how many the next scan looks for.
+  private long scanned = Long.MIN_VALUE;
+
+  private int scanSize = FIRST_SCANNED_NODES;
 
   SegmentSearch(
-      VectorSpace space, LeafReader segment, float[] target, int count, Runnable checkCancelled)
+      SegmentCodes codes, VectorFile.Range range, int width, int linksMax, Runnable checkCancelled)
       throws IOException {
-    this.space = space;
-    this.segment = segment;
-    this.target = target;
-    this.count = Math.min(count, segment.maxDoc());
+    this.codes = codes;
+    this.range = range;
     this.checkCancelled = checkCancelled;
-    vectors = segment.getFloatVectorValues(Layout.VALUE);
-    live = vectors.getAcceptOrds(segment.getLiveDocs());
+    StoredGraph.Place graph = codes.file.graphs.get(range.first());
+    int beam = Math.max(width, NODES_OF_ANY_BEAM);
+    if (graph != null && isWorthWalking(beam)) {
+      walk = new Walk(new StoredGraph(codes.in, graph), beam, linksMax);
+    }
+    prepare();
   }
 
-  /// Keeps the best nodes. The beam counts equal vectors once, so that they cannot end the search
-  /// early. Equal scores identify them, except for bit strings, which have few scores.
-  private final class Beam extends TopKnnCollector {
-    private final TopKnnCollector best;
-    private final Set<Long> seen;
+  private boolean isWorthWalking(int width) {
+    return (long) width * COMPARISONS_PER_NODE < range.count();
+  }
 
-    Beam(int width, int kept) {
-      super(width, Integer.MAX_VALUE);
-      best = new TopKnnCollector(kept, Integer.MAX_VALUE);
-      seen = HashSet.newHashSet(3 * width);
+  boolean hasNext() {
+    return found.size() > 0;
+  }
+
+  /// Returns the floor of the next document.
+  float floor() {
+    return NodeHeap.value(found.top());
+  }
+
+  int next() throws IOException {
+    int node = (int) found.remove();
+    taken++;
+    if (walk != null) {
+      walked.add(node);
     }
+    prepare();
+    return range.first() + node;
+  }
 
-    @Override
-    public boolean collect(int node, float score) {
-      best.collect(node, score);
-      try {
-        return score > minCompetitiveSimilarity()
-            && seen.add(
-                space.metric.isBinary()
-                    ? VectorSpace.fingerprint(vectors.vectorValue(node))
-                    : Float.floatToIntBits(score))
-            && super.collect(node, score);
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
+  private void prepare() throws IOException {
+    if (walk != null && taken >= Math.max(NODES_OF_ANY_BEAM, walk.width / 2)) {
+      int wider = Math.max(2 * taken, walk.width) * 5 / 4;
+      if (isWorthWalking(wider)) {
+        walk.widen(wider);
+      } else {
+        found = new NodeHeap();
       }
     }
-
-    /// Returns the best nodes of a graph, in order.
-    ScoreDoc[] search(HnswGraph graph, RandomVectorScorer scorer) throws IOException {
-      HnswGraphSearcher.search(scorer, this, graph, live);
-      return best.topDocs().scoreDocs;
+    if (found.size() == 0) {
+      walk = null;
+      scan();
     }
   }
 
-  /// Follows the graph, and keeps this many different vectors as candidates.
-  ScoreDoc[] approximate(int width, CodeCache cache) throws IOException {
-    var fields = (PerFieldKnnVectorsFormat.FieldsReader) ((CodecReader) segment).getVectorReader();
-    var files = (Lucene99HnswVectorsReader) fields.getFieldReader(Layout.VALUE);
-    HnswGraph graph = files.getGraph(Layout.VALUE);
-    boolean small =
-        graph.size() <= width
-            || graph.size() <= HnswGraphSearcher.expectedVisitedNodes(width, graph.size());
-    if (files.getQuantizedVectorValues(Layout.VALUE) instanceof QuantizedByteVectorValues bytes) {
-      ByteScorer scorer = new ByteScorer(space, bytes, target);
-      return documents(small ? scan(scorer) : new Beam(width, count).search(graph, scorer));
-    }
-    if (small) {
-      return exact();
-    }
-    CodeCache.Entry entry = cache.of(segment);
-    Codes codes = entry.codes(vectors, checkCancelled);
-    ScoreDoc[] found = codes == null ? null : withCodes(graph, codes, width);
-    if (found == null) {
-      Beam beam = new Beam(width, count);
-      found = beam.search(graph, new SpaceScorer(space, vectors, target));
-      entry.compared(beam.visitedCount());
-    }
-    return documents(found);
-  }
-
-  /// Searches by estimates, and gives true scores to the nodes that may be among the best. Returns
-  /// null if the estimates are too close to each other to rule out the nodes that were not kept.
-  private ScoreDoc @Nullable [] withCodes(HnswGraph graph, Codes codes, int width)
-      throws IOException {
-    CodeScorer scorer = new CodeScorer(space, vectors, codes, target);
-    int kept = 2 * count + SPARE_NODES;
-    ScoreDoc[] candidates = new Beam(width, kept).search(graph, scorer);
-    TopKnnCollector best = new TopKnnCollector(count, Integer.MAX_VALUE);
-    boolean ruledOut = false;
-    for (int i = 0; i < candidates.length; i++) {
-      int node = candidates[i].doc;
-      ruledOut = i >= count && scorer.ceiling(node) < best.minCompetitiveSimilarity();
-      if (!ruledOut) {
-        best.collect(node, scorer.trueScore(node));
+  /// Finds the best nodes after those of the last scan. Its memory does not grow with the range.
+  private void scan() throws IOException {
+    NodeHeap best = new NodeHeap();
+    for (int node = 0; scanned != Long.MAX_VALUE && node < range.count(); node++) {
+      if (node % 1024 == 0) {
+        checkCancelled.run();
+      }
+      if (codes.isLive(range.first() + node)) {
+        long entry = NodeHeap.entry(codes.floor(codes.estimate(range.first() + node)), node);
+        if (entry > scanned
+            && (best.size() < scanSize || ~entry > best.top())
+            && !walked.contains(node)) {
+          best.add(~entry);
+          if (best.size() > scanSize) {
+            best.remove();
+          }
+        }
       }
     }
-    return ruledOut || candidates.length < Math.min(kept, width) ? best.topDocs().scoreDocs : null;
+    scanned = best.size() < scanSize ? Long.MAX_VALUE : ~best.top();
+    scanSize = Math.min(16 * scanSize, 1 << 16);
+    while (best.size() > 0) {
+      found.add(~best.remove());
+    }
   }
 
-  /// Compares every vector.
-  ScoreDoc[] exact() throws IOException {
-    return documents(scan(new SpaceScorer(space, vectors, target)));
-  }
+  /// A search of a graph that can be resumed.
+  private final class Walk {
+    private final StoredGraph graph;
+    private final int first = range.first();
+    private final long[] visited = new long[(range.count() + 63) >>> 6];
+    private final int[] links;
 
-  private ScoreDoc[] scan(RandomVectorScorer scorer) throws IOException {
-    TopKnnCollector best = new TopKnnCollector(count, Integer.MAX_VALUE);
-    for (int node = 0; node < vectors.size(); node++) {
+    /// The nodes whose links are yet to be followed.
+    private final NodeHeap frontier = new NodeHeap();
+
+    /// The complements of the best live nodes, so that the worst is on top.
+    private final NodeHeap beam = new NodeHeap();
+
+    /// The nodes that have left the beam, and the complements of the numbers of those that were too
+    /// far to enter it. A wider beam reconsiders both.
+    private long[] spare = new long[512];
+
+    private int spares;
+    private int width;
+
+    /// The estimate that a node must be below to enter the beam.
+    private float limit = Float.POSITIVE_INFINITY;
+
+    Walk(StoredGraph graph, int width, int linksMax) throws IOException {
+      this.graph = graph;
+      this.width = width;
+      links = new int[linksMax];
+      int start = descend();
+      visited[start >>> 6] |= 1L << start;
+      offer(start, codes.estimate(first + start));
+      converge();
+    }
+
+    /// Returns the nearest node of level 1 that greedy steps reach.
+    private int descend() throws IOException {
+      int[] entries = graph.place.entries();
+      codes.prefetch(first, entries, entries.length);
+      long nearest = Long.MAX_VALUE;
+      for (int entry : entries) {
+        nearest = Math.min(nearest, NodeHeap.entry(codes.estimate(first + entry), entry));
+      }
+      int best = (int) nearest;
+      float cost = NodeHeap.value(nearest);
+      for (int level = graph.place.level() - 1; level > 0; level--) {
+        for (int from = -1; from != best; ) {
+          from = best;
+          int count = graph.read(level, from, links);
+          codes.prefetch(first, links, count);
+          for (int i = 0; i < count; i++) {
+            float other = codes.estimate(first + links[i]);
+            best = other < cost ? links[i] : best;
+            cost = Math.min(cost, other);
+          }
+        }
+      }
+      return best;
+    }
+
+    private void converge() throws IOException {
       checkCancelled.run();
-      if (live == null || live.get(node)) {
-        best.collect(node, scorer.score(node));
+      while (frontier.size() > 0 && NodeHeap.value(frontier.top()) <= limit) {
+        long parent = frontier.remove();
+        int count = unvisitedLinks((int) parent);
+        codes.prefetch(first, links, count);
+        for (int i = 0; i < count; i++) {
+          float cost = codes.estimate(first + links[i]);
+          if (cost == NodeHeap.value(parent) && codes.hasSameCode(first + (int) parent)) {
+            // Copies take no place in the beam, so that they cannot end the search early.
+            accept(links[i], cost);
+          } else {
+            offer(links[i], cost);
+          }
+        }
       }
     }
-    return best.topDocs().scoreDocs;
-  }
 
-  private ScoreDoc[] documents(ScoreDoc[] nodes) {
-    for (ScoreDoc node : nodes) {
-      node.doc = vectors.ordToDoc(node.doc);
+    private int unvisitedLinks(int node) throws IOException {
+      int count = graph.read(0, node, links);
+      int kept = 0;
+      for (int i = 0; i < count; i++) {
+        // Without a branch, which the processor could not predict.
+        int link = links[i];
+        links[kept] = link;
+        kept += (int) (~visited[link >>> 6] >>> link) & 1;
+        visited[link >>> 6] |= 1L << link;
+      }
+      return kept;
     }
-    return nodes;
+
+    private void offer(int node, float cost) {
+      if (!(cost < limit) && beam.size() == width) {
+        keep((long) NumericUtils.floatToSortableInt(cost) << 32 | Integer.toUnsignedLong(~node));
+      } else if (accept(node, cost)) {
+        enter(NodeHeap.entry(cost, node));
+      }
+    }
+
+    /// Takes the node that was estimated last, and returns whether it is live.
+    private boolean accept(int node, float cost) {
+      frontier.add(NodeHeap.entry(cost, node));
+      boolean live = codes.isLive(first + node);
+      if (live) {
+        found.add(NodeHeap.entry(codes.floor(cost), node));
+      }
+      return live;
+    }
+
+    private void enter(long entry) {
+      if (beam.size() < width) {
+        beam.add(~entry);
+      } else {
+        keep(~entry > beam.top() ? ~beam.replace(~entry) : entry);
+      }
+      limit = beam.size() < width ? Float.POSITIVE_INFINITY : NodeHeap.value(~beam.top());
+    }
+
+    private void keep(long entry) {
+      spare = ArrayUtil.grow(spare, spares + 1);
+      spare[spares++] = entry;
+    }
+
+    /// Moves the best spare nodes into the beam, and goes on from them.
+    void widen(int wider) throws IOException {
+      int added = Math.min(spares, wider - beam.size());
+      NodeHeap best = new NodeHeap();
+      int rest = 0;
+      for (int i = 0; i < spares; i++) {
+        long entry = spare[i];
+        if (best.size() < added) {
+          best.add(~entry);
+        } else {
+          spare[rest++] = ~entry > best.top() ? ~best.replace(~entry) : entry;
+        }
+      }
+      spares = rest;
+      width = wider;
+      limit = Float.POSITIVE_INFINITY;
+      while (best.size() > 0) {
+        long entry = ~best.remove();
+        if ((int) entry >= 0) {
+          enter(entry);
+        } else {
+          offer(~(int) entry, codes.estimate(first + ~(int) entry));
+        }
+      }
+      converge();
+    }
   }
 }

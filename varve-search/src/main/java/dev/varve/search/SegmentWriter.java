@@ -17,6 +17,7 @@ import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig.OpenMode;
 import org.apache.lucene.index.IndexableField;
 import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.Term;
@@ -36,6 +37,7 @@ final class SegmentWriter {
   private final SegmentPolicy policy;
   private final Merges merges;
   private final IndexWriter writer;
+  private boolean filled;
 
   SegmentWriter(Layout<?> layout, DerivedStorage storage, OpenFiles files, Runnable afterMerge)
       throws IOException {
@@ -44,13 +46,14 @@ final class SegmentWriter {
     long mergeHeap = store.options().memory().bytes() / MERGE_BUDGET_SHARE;
     long segmentBytes = layout.segmentBytesMax(mergeHeap);
     directory = new WriterDirectory(storage, files);
-    policy = new SegmentPolicy(segmentBytes, storage.expiresRows());
-    merges = new Merges(store, (double) mergeHeap / segmentBytes, afterMerge);
+    policy = new SegmentPolicy(layout, segmentBytes, storage.expiresRows());
+    merges = new Merges(store, layout, (double) mergeHeap / segmentBytes, afterMerge);
     writer =
         new IndexWriter(
             directory,
             layout
-                .config(() -> policy.bulk)
+                .config(policy)
+                .setOpenMode(directory.wasObsolete ? OpenMode.CREATE : OpenMode.CREATE_OR_APPEND)
                 .setMergePolicy(policy)
                 .setMergeScheduler(merges)
                 .setRAMBufferSizeMB(bufferBytes(store) / MIB)
@@ -64,11 +67,12 @@ final class SegmentWriter {
   }
 
   /// Adds, replaces or deletes a row's document.
-  void put(byte[] rowKey, @Nullable Object[] values) {
+  void put(byte[] rowKey, @Nullable Object @Nullable [] values) {
     Term key = new Term(Layout.KEY, new BytesRef(rowKey));
-    List<IndexableField> fields = new ArrayList<>(layout.fields(values));
+    List<IndexableField> fields =
+        new ArrayList<>(values == null ? List.of() : layout.fields(values));
     try {
-      if (fields.isEmpty()) {
+      if (values == null || fields.isEmpty()) {
         writer.deleteDocuments(key);
         return;
       }
@@ -97,9 +101,15 @@ final class SegmentWriter {
     }
   }
 
+  /// Returns whether it has dropped the documents of an earlier format, and lacks all rows.
+  boolean needsRows() {
+    return directory.wasObsolete && !filled;
+  }
+
   /// Defers all merging, and building graphs, to [#compact].
   void startBulk() {
     policy.bulk = true;
+    filled = true;
   }
 
   /// Merges into as few segments as the size limit allows, without deleted documents.
@@ -144,11 +154,13 @@ final class SegmentWriter {
   /// Runs merges on their own threads, and charges their heap to the budget.
   private static final class Merges extends ConcurrentMergeScheduler {
     private final Store store;
+    private final Layout<?> layout;
     private final double heapPerByte;
     private final Runnable afterMerge;
 
-    Merges(Store store, double heapPerByte, Runnable afterMerge) {
+    Merges(Store store, Layout<?> layout, double heapPerByte, Runnable afterMerge) {
       this.store = store;
+      this.layout = layout;
       this.heapPerByte = heapPerByte;
       this.afterMerge = afterMerge;
       setMaxMergesAndThreads(2, 1);
@@ -159,7 +171,8 @@ final class SegmentWriter {
       MemoryReservation memory = null;
       try {
         memory = store.memoryReservation();
-        memory.reserve((long) (heapPerByte * merge.totalBytesSize()));
+        memory.reserve(
+            (long) (heapPerByte * layout.weight(merge.totalNumDocs(), merge.totalBytesSize())));
       } catch (VarveException _) {
         // The merge must run even on a failed store, or the writer would wait for it forever.
       }

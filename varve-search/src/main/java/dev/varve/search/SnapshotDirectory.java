@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.util.Map;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexReader;
+import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.index.SegmentReader;
+import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The files that the calling statement's snapshot contains.
@@ -19,14 +22,17 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotDirectory extends BlockDirectory {
   private static final ScopedValue<DerivedView> VIEW = ScopedValue.newInstance();
 
+  private final Layout<?> layout;
   private Map<String, Manifest.File> files = Map.of();
 
-  SnapshotDirectory(OpenFiles openFiles) {
+  SnapshotDirectory(OpenFiles openFiles, Layout<?> layout) {
     super(openFiles);
+    this.layout = layout;
   }
 
   /// Runs Lucene code that may read blocks.
-  static <T> T at(DerivedView view, ScopedValue.CallableOp<T, IOException> body) {
+  static <T extends @Nullable Object> T at(
+      DerivedView view, ScopedValue.CallableOp<T, IOException> body) {
     try {
       return ScopedValue.where(VIEW, view).call(body);
     } catch (IOException e) {
@@ -39,11 +45,18 @@ final class SnapshotDirectory extends BlockDirectory {
 
   /// Opens a manifest's commit, sharing unchanged segments with an older reader.
   synchronized IndexReader open(Manifest manifest, @Nullable IndexReader older) throws IOException {
-    files = manifest.files();
+    files = manifest.isObsolete() ? Map.of() : manifest.files();
     IndexReader reader = reader(older);
     // Lucene creates the context lazily and without a lock. Threads that raced to create it would
     // each get their own, and a query must not mix them.
-    reader.getContext();
+    try {
+      for (LeafReaderContext leaf : reader.leaves()) {
+        layout.opened((SegmentReader) leaf.reader());
+      }
+    } catch (IOException | RuntimeException e) {
+      IOUtils.closeWhileHandlingException(reader);
+      throw e;
+    }
     return reader;
   }
 

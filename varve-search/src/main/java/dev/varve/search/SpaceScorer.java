@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.apache.lucene.index.FloatVectorValues;
 import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 
-/// Computes the true scores of a segment's vectors.
+/// Computes the true scores by which a graph is built: the negated costs.
 final class SpaceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableRandomVectorScorer {
   private final VectorSpace space;
   private final FloatVectorValues vectors;
@@ -12,15 +12,10 @@ final class SpaceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableR
 
   /// Creates a scorer whose target is set with [#setScoringOrdinal].
   SpaceScorer(VectorSpace space, FloatVectorValues vectors) {
-    this(space, vectors, new float[space.width()]);
-  }
-
-  /// Creates a scorer for a query.
-  SpaceScorer(VectorSpace space, FloatVectorValues vectors, float[] target) {
     super(vectors);
     this.space = space;
     this.vectors = vectors;
-    this.target = target;
+    target = new float[space.width()];
   }
 
   @Override
@@ -30,6 +25,6 @@ final class SpaceScorer extends UpdateableRandomVectorScorer.AbstractUpdateableR
 
   @Override
   public float score(int ordinal) throws IOException {
-    return space.score(target, vectors.vectorValue(ordinal));
+    return -space.cost(target, vectors.vectorValue(ordinal));
   }
 }

@@ -1,8 +1,14 @@
 package dev.varve.search;
 
 import dev.varve.sql.storage.DerivedView;
+import dev.varve.sql.storage.RowCursor;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
@@ -13,30 +19,53 @@ final class Tail<D> {
   private static final int ROW_BYTES = 128;
 
   /// Rows with equal keys and stamps have equal values.
-  private record Row<D>(long stamp, boolean cached, @Nullable D document) {}
+  ///
+  /// @param prefix that of the row's tenant, or null if the row is not in the index
+  private record Row<D>(
+      byte[] key, long stamp, @Nullable String prefix, boolean cached, @Nullable D document) {}
+
+  /// Whether the commit's documents are of no use, so that all rows of the table are in the tail.
+  final boolean isWhole;
 
   private final Layout<D> layout;
-  private final Map<BytesRef, Row<D>> rows = new LinkedHashMap<>();
+  private final Map<BytesRef, Row<D>> rows = new HashMap<>();
+  private final Map<String, List<Row<D>>> byTenant = new TreeMap<>();
   private long bytes;
 
   /// Reads a view's changes, and caches up to `bytesMax` of documents, reusing those of `other`.
-  Tail(Layout<D> layout, DerivedView view, @Nullable Tail<D> other, long bytesMax) {
+  Tail(Layout<D> layout, DerivedView view, boolean whole, @Nullable Tail<D> other, long bytesMax) {
     this.layout = layout;
+    isWhole = whole;
     Map<BytesRef, Long> stamps = new LinkedHashMap<>();
-    for (DerivedView.Change change : view.changes(Integer.MAX_VALUE)) {
+    for (DerivedView.Change change : view.changes(whole ? 1 : Integer.MAX_VALUE)) {
       stamps.merge(new BytesRef(change.rowKey()), change.stamp(), Long::sum);
     }
-    stamps.forEach(
-        (key, stamp) -> {
-          Row<D> row = other == null ? null : other.rows.get(key);
-          if (bytes >= bytesMax) {
-            row = new Row<>(stamp, false, null);
-          } else if (row == null || row.stamp() != stamp || !row.cached()) {
-            row = new Row<>(stamp, true, layout.document(view.values(key.bytes)));
-          }
-          bytes += ROW_BYTES + (row.document() == null ? 0 : layout.heapBytes(row.document()));
-          rows.put(key, row);
-        });
+    stamps.forEach((key, stamp) -> {
+      Row<D> row = other == null ? null : other.rows.get(key);
+      if (row == null || row.stamp() != stamp || row.cached() != bytes < bytesMax) {
+        row = read(view, key.bytes, stamp, bytes < bytesMax);
+      }
+      bytes += ROW_BYTES + (row.document() == null ? 0 : layout.heapBytes(row.document()));
+      rows.put(key, row);
+      if (row.prefix() != null) {
+        byTenant.computeIfAbsent(row.prefix(), _ -> new ArrayList<>()).add(row);
+      }
+    });
+  }
+
+  private Row<D> read(DerivedView view, byte[] key, long stamp, boolean cached) {
+    if (!cached && !layout.tenants().present()) {
+      return new Row<>(key, stamp, "", false, null);
+    }
+    @Nullable Object[] values = view.values(key);
+    return values == null
+        ? new Row<>(key, stamp, null, cached, null)
+        : new Row<>(
+            key,
+            stamp,
+            layout.tenants().of(values),
+            cached,
+            cached ? layout.document(values) : null);
   }
 
   int size() {
@@ -51,14 +80,34 @@ final class Tail<D> {
     return !rows.isEmpty() && rows.containsKey(new BytesRef(rowKey));
   }
 
-  /// Visits the rows that exist and have something to index.
-  void forEach(DerivedView view, BiConsumer<byte[], D> action) {
-    rows.forEach(
-        (key, row) -> {
-          D document = row.cached() ? row.document() : layout.document(view.values(key.bytes));
-          if (document != null) {
-            action.accept(key.bytes, document);
-          }
-        });
+  /// Returns the prefixes of the tenants that have rows here. An index with tenants is never whole.
+  Set<String> prefixes() {
+    return isWhole ? Set.of("") : byTenant.keySet();
+  }
+
+  /// Visits a tenant's rows that exist and have something to index.
+  void forEach(DerivedView view, String prefix, BiConsumer<byte[], D> action) {
+    if (isWhole) {
+      try (RowCursor all = view.scan()) {
+        while (all.next()) {
+          view.statement().checkCancelled();
+          visit(view.key(all), document(view.values(all)), action);
+        }
+      }
+      return;
+    }
+    for (Row<D> row : byTenant.getOrDefault(prefix, List.of())) {
+      visit(row.key(), row.cached() ? row.document() : document(view.values(row.key())), action);
+    }
+  }
+
+  private @Nullable D document(@Nullable Object @Nullable [] values) {
+    return values == null ? null : layout.document(values);
+  }
+
+  private void visit(byte[] key, @Nullable D document, BiConsumer<byte[], D> action) {
+    if (document != null) {
+      action.accept(key, document);
+    }
   }
 }

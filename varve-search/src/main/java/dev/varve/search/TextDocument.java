@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.util.ArrayUtil;
 import org.apache.lucene.util.IntsRef;
-import org.jspecify.annotations.Nullable;
 
 /// The terms of one row with their positions, for matching it without Lucene's index.
 final class TextDocument {
@@ -17,24 +17,20 @@ final class TextDocument {
   private int length;
   private int occurrences;
 
-  TextDocument(
-      TextAnalyzer analyzer, @Nullable Object[] values, Predicate<CharTermAttribute> wanted) {
+  TextDocument(TextAnalyzer analyzer, List<String> texts, Predicate<CharTermAttribute> wanted) {
     int next = 0;
-    for (Object value : values) {
-      if (value != null) {
-        String text = value.toString();
-        int first = next;
-        length +=
-            analyzer.analyze(
-                analyzer.stored(text),
-                (term, position, _) -> {
-                  WorkMeter.spend(64);
-                  if (wanted.test(term)) {
-                    add(term.toString(), first + position);
-                  }
-                });
-        next += text.length() + TextAnalyzer.COLUMN_GAP;
-      }
+    for (String text : texts) {
+      int first = next;
+      length +=
+          analyzer.analyze(
+              analyzer.stored(text),
+              (term, position, _) -> {
+                WorkMeter.spend(64);
+                if (wanted.test(term)) {
+                  add(term.toString(), first + position);
+                }
+              });
+      next += text.length() + TextAnalyzer.COLUMN_GAP;
     }
   }
 
@@ -58,8 +54,8 @@ final class TextDocument {
     return 140L * positions.size() + 4L * length;
   }
 
-  boolean contains(String term) {
-    return positions.containsKey(term);
+  Set<String> terms() {
+    return positions.keySet();
   }
 
   boolean hasPrefix(String prefix) {
@@ -68,7 +64,7 @@ final class TextDocument {
   }
 
   /// Counts the occurrences of a phrase, which may be a single term.
-  int frequency(List<TextQuery.Token> phrase) {
+  int frequency(List<Clause.Part> phrase) {
     IntsRef starts = positions.get(phrase.getFirst().term());
     int count = 0;
     for (int i = 0; starts != null && i < starts.length; i++) {
@@ -78,7 +74,7 @@ final class TextDocument {
     return count;
   }
 
-  private boolean continues(List<TextQuery.Token> phrase, int start) {
+  private boolean continues(List<Clause.Part> phrase, int start) {
     for (int i = 1; i < phrase.size(); i++) {
       IntsRef found = positions.get(phrase.get(i).term());
       if (found == null

@@ -1,20 +1,24 @@
 package dev.varve.search;
 
-import dev.varve.sql.catalog.Column;
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.DerivedStorage;
+import dev.varve.sql.storage.DerivedView;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.json.JsonbType;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE TEXT INDEX`: an inverted index on one or more text columns.
 record TextKind(Resources resources, PluginAnalyzers plugins) implements DerivedKind {
-  static final String NAME = "text";
+  static final String NAME = Analyzers.INDEX_KIND;
 
   @Override
   public String name() {
@@ -23,16 +27,19 @@ record TextKind(Resources resources, PluginAnalyzers plugins) implements Derived
 
   @Override
   public void validate(Table table, Index index) {
-    for (int position : index.columns()) {
-      Column column = table.columns().get(position);
-      if (!column.type().isString()) {
+    for (int part = 0; part < index.searchedParts(); part++) {
+      SqlType type = index.type(table, part);
+      if (!type.isString() && !type.base().isSame(JsonbType.JSONB)) {
         throw new SqlException(
             SqlState.DATATYPE_MISMATCH,
-            "a text index needs text columns, but "
-                + Names.quote(column.name())
+            "a text index needs text columns or jsonb, but "
+                + Names.quote(TableSql.partNames(table, index).get(part))
                 + " is "
-                + column.type());
+                + type);
       }
+    }
+    if (index.shape().predicate() != null) {
+      throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "a text index cannot be partial");
     }
     var _ = TextLayout.of(index, plugins);
   }
@@ -46,9 +53,24 @@ record TextKind(Resources resources, PluginAnalyzers plugins) implements Derived
 
   @Override
   public void check(Index index, @Nullable Object[] values) {
-    if (TextLayout.usesPlugin(index)) {
+    if (TextLayout.usesPlugin(index) || TextLayout.isLarge(values)) {
       var _ = TextLayout.of(index, plugins).fields(values);
     }
+  }
+
+  @Override
+  public boolean acceptsComputed() {
+    return true;
+  }
+
+  @Override
+  public void requireAnalyzer(String name) {
+    var _ = TextAnalyzer.named(name, plugins, "the column");
+  }
+
+  @Override
+  public long storedBytes(DerivedView view) {
+    return Manifest.decode(view.get(Manifest.KEY)).bytes();
   }
 
   @Override
@@ -58,7 +80,7 @@ record TextKind(Resources resources, PluginAnalyzers plugins) implements Derived
 
   @Override
   public boolean ranks(Index index, String function, boolean descending) {
-    return function.equals("match") && descending;
+    return function.equals(Scalar.Call.SCORE) && descending;
   }
 
   @Override

@@ -1,165 +1,251 @@
 package dev.varve.search;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.varve.sql.plan.TextOptions;
+import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.DerivedIndex.Hit;
 import dev.varve.sql.storage.DerivedView;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
-import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.apache.lucene.index.BinaryDocValues;
-import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.search.ScoreMode;
-import org.apache.lucene.search.Scorer;
+import org.apache.lucene.index.MultiDocValues;
+import org.apache.lucene.index.Terms;
+import org.apache.lucene.index.TermsEnum;
+import org.apache.lucene.search.Query;
+import org.apache.lucene.search.ScoreDoc;
 import org.apache.lucene.search.TopScoreDocCollectorManager;
-import org.apache.lucene.search.Weight;
-import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's searches in a text index.
 final class TextSearch extends Search<TextDocument> {
-  private static final int QUERIES_MAX = 32;
-  private static final int REMEMBERED_CHARACTERS_MAX = 128 << 10;
-  private static final int KEYS_PER_READ = 256;
+  /// The most terms of the queries whose statistics are kept, each tenant counted apart.
+  private static final int REMEMBERED_TERMS_MAX = 1 << 16;
 
-  private record Scored(String query, List<@Nullable Object> values) {}
+  private static final int FIRST_HITS = 16;
 
-  private final TextAnalyzer analyzer;
-  private final Map<String, TextSearcher> searchers = new HashMap<>();
+  private record Request(String query, String options) {}
 
-  /// A plan may filter, sort and return the same score, so recent ones are kept.
-  private final Map<Scored, Float> scores = new HashMap<>();
+  /// @param index the name of the index whose statistics count, or empty for this one's
+  private record Scope(Request request, String index, String prefix) {}
 
-  private long rememberedCharacters;
+  private final TextLayout layout;
+  private final Map<Request, TextQuery> queries = new HashMap<>();
+  private final Map<Scope, TextSearcher> searchers = new HashMap<>();
+  private long rememberedTerms;
 
   TextSearch(TextLayout layout, DerivedView view, IndexReader reader, Tail<TextDocument> tail) {
     super(layout, view, reader, tail);
-    analyzer = layout.analyzer();
+    this.layout = layout;
   }
 
-  private TextSearcher searcher(String query) {
-    if (searchers.size() > QUERIES_MAX) {
+  private TextSearcher searcher(Scope scope) {
+    if (rememberedTerms > REMEMBERED_TERMS_MAX && !searchers.containsKey(scope)) {
       searchers.clear();
+      queries.keySet().retainAll(Set.of(scope.request));
+      rememberedTerms = 0;
     }
     return searchers.computeIfAbsent(
-        query,
-        _ ->
-            SnapshotDirectory.at(
-                view, () -> new TextSearcher(new TextQuery(analyzer, query), view, reader, tail)));
-  }
-
-  float score(String query, @Nullable Object[] values) {
-    if (rememberedCharacters > REMEMBERED_CHARACTERS_MAX) {
-      scores.clear();
-      rememberedCharacters = 0;
-    }
-    return scores.computeIfAbsent(
-        new Scored(query, Arrays.asList(values)),
+        scope,
         _ -> {
-          for (Object value : values) {
-            rememberedCharacters +=
-                100 + query.length() + (value instanceof String text ? text.length() : 0);
-          }
-          return searcher(query).scorer.score(values);
+          TextQuery query =
+              queries.computeIfAbsent(
+                  scope.request,
+                  each ->
+                      new TextQuery(
+                          layout.analyzer(), TextOptions.parse(each.options), each.query));
+          rememberedTerms += 4 + query.clauses.size();
+          List<TextSearch> parts =
+              scope.index.isEmpty()
+                  ? List.of(this)
+                  : NamedIndex.find(view.statement(), scope.index)
+                      .readers(view.statement(), TextSearch.class);
+          return new TextSearcher(
+              reader, scope.prefix, new TextStatistics(query, scope.prefix, parts));
         });
   }
 
-  private List<Hit> tailHits(TextSearcher searcher) {
-    List<Hit> hits = new ArrayList<>();
+  /// Scores the values of a row by the statistics of an index that this one is, or is part of.
+  float score(
+      @Nullable Object[] values,
+      String query,
+      String options,
+      String index,
+      @Nullable Object tenant) {
+    return searcher(new Scope(new Request(query, options), index, layout.tenants().prefix(tenant)))
+        .scorer
+        .score(layout.texts(values));
+  }
+
+  private Set<String> prefixes(@Nullable Object[] operands) {
+    Set<String> wanted = layout.tenants().wanted(operands);
+    if (wanted != null || !layout.tenants().present()) {
+      return wanted == null ? Set.of("") : wanted;
+    }
+    Set<String> all = new TreeSet<>(tail.prefixes());
+    return SnapshotDirectory.at(
+        view,
+        () -> {
+          for (LeafReaderContext leaf : reader.leaves()) {
+            TermsEnum terms = Terms.getTerms(leaf.reader(), Tenants.FIELD).iterator();
+            for (BytesRef term = terms.next(); term != null; term = terms.next()) {
+              all.add(term.utf8ToString());
+            }
+          }
+          return all;
+        });
+  }
+
+  private void tailHits(TextSearcher searcher, String prefix, Consumer<Hit> hits) {
     tail.forEach(
         view,
+        prefix,
         (key, document) -> {
           float score = searcher.scorer.score(document);
           if (score > 0) {
-            hits.add(new Hit(key, score));
+            hits.accept(new Hit(key, score));
           }
         });
-    return hits;
   }
 
+  private static Request request(@Nullable Object[] operands) {
+    return new Request((String) requireNonNull(operands[0]), (String) requireNonNull(operands[1]));
+  }
+
+  /// The operands are the query, its options, the index whose statistics count, and the tenants.
   @Override
-  public List<Hit> best(Object query, int count) {
-    TextSearcher searcher = searcher((String) query);
-    return merge(
-        tailHits(searcher),
-        count,
-        width ->
-            searcher.search(
-                    searcher.query.toLucene(), new TopScoreDocCollectorManager(width, width))
-                .scoreDocs);
+  public DerivedIndex.Ranking rank(@Nullable Object[] operands, int expected) {
+    String index = (String) requireNonNull(operands[2]);
+    return new Best(
+        prefixes(operands).stream().map(each -> new Scope(request(operands), index, each)).toList(),
+        expected == 0 ? FIRST_HITS : expected + 1);
   }
 
-  @Override
-  public boolean scoresAreExact() {
-    return true;
-  }
+  /// Repeats a search for ever more hits, and passes over those that it has returned.
+  private final class Best implements DerivedIndex.Ranking {
+    private final List<Scope> scopes;
+    private final Set<BytesRef> returned = new HashSet<>();
+    private Iterator<Hit> hits = Collections.emptyIterator();
+    private int count;
+    private boolean complete;
 
-  @Override
-  public Iterator<byte[]> matching(@Nullable Object[] operands) {
-    return operands[0] instanceof String query
-        ? SnapshotDirectory.at(view, () -> new Matches(searcher(query)))
-        : Collections.emptyIterator();
-  }
-
-  /// Streams the keys of all matching rows: the tail's, then each segment's.
-  private final class Matches implements Iterator<byte[]> {
-    private final Queue<byte[]> ready = new ArrayDeque<>();
-    private final Iterator<LeafReaderContext> leaves = reader.leaves().iterator();
-    private final Weight weight;
-    private @Nullable DocIdSetIterator documents;
-    private BinaryDocValues keys = DocValues.emptyBinary();
-    private @Nullable Bits live;
-
-    Matches(TextSearcher searcher) throws IOException {
-      tailHits(searcher).forEach(hit -> ready.add(hit.rowKey()));
-      weight =
-          searcher.createWeight(
-              searcher.rewrite(searcher.query.toLucene()), ScoreMode.COMPLETE_NO_SCORES, 1);
+    Best(List<Scope> scopes, int count) {
+      this.scopes = scopes;
+      this.count = count;
     }
 
     @Override
-    public boolean hasNext() {
-      return !ready.isEmpty() || SnapshotDirectory.at(view, this::read);
-    }
-
-    @Override
-    public byte[] next() {
-      if (!hasNext()) {
-        throw new NoSuchElementException();
-      }
-      return view.tableKey(ready.remove());
-    }
-
-    private boolean read() throws IOException {
-      while (ready.size() < KEYS_PER_READ && (documents != null || leaves.hasNext())) {
-        if (documents == null) {
-          enter(leaves.next());
-        } else if (documents.nextDoc() == DocIdSetIterator.NO_MORE_DOCS) {
-          documents = null;
-        } else if (live == null || live.get(documents.docID())) {
-          byte[] key = key(keys, documents.docID());
-          if (!tail.contains(key)) {
-            ready.add(key);
-          }
+    public @Nullable Hit next() {
+      while (hits.hasNext() || !complete) {
+        if (!hits.hasNext()) {
+          List<Hit> best = SnapshotDirectory.at(view, this::search);
+          complete = best.size() < count;
+          count *= 4;
+          hits = best.iterator();
+          continue;
+        }
+        Hit hit = hits.next();
+        if (returned.add(new BytesRef(hit.rowKey()))) {
+          return new Hit(view.tableKey(hit.rowKey()), hit.score());
         }
       }
-      return !ready.isEmpty();
+      return null;
     }
 
-    private void enter(LeafReaderContext leaf) throws IOException {
-      Scorer scorer = weight.scorer(leaf);
-      documents = scorer == null ? null : scorer.iterator();
-      keys = DocValues.getBinary(leaf.reader(), Layout.KEY);
-      live = leaf.reader().getLiveDocs();
+    /// Ties stay in the order of tenants and documents, so a longer list starts with a shorter one.
+    private List<Hit> search() throws IOException {
+      List<Hit> best = new ArrayList<>();
+      Consumer<Hit> collect =
+          hit -> {
+            best.add(hit);
+            if (best.size() >= 2 * count) {
+              trim(best);
+            }
+          };
+      for (Scope scope : scopes) {
+        TextSearcher searcher = searcher(scope);
+        indexedHits(searcher).forEach(collect);
+        tailHits(searcher, scope.prefix, collect);
+      }
+      trim(best);
+      return best;
     }
+
+    private void trim(List<Hit> best) {
+      best.sort(BEST_FIRST);
+      best.subList(Math.min(count, best.size()), best.size()).clear();
+    }
+
+    /// Asks Lucene for more while too many of its hits are outdated.
+    private List<Hit> indexedHits(TextSearcher searcher) throws IOException {
+      Query query = searcher.query();
+      for (int width = count; ; width *= 2) {
+        view.statement().checkCancelled();
+        ScoreDoc[] top =
+            searcher.search(query, new TopScoreDocCollectorManager(width, width)).scoreDocs;
+        Arrays.sort(top, Comparator.comparingInt(document -> document.doc));
+        List<Hit> current = new ArrayList<>(top.length);
+        BinaryDocValues keys = MultiDocValues.getBinaryValues(reader, Layout.KEY);
+        for (ScoreDoc document : top) {
+          byte[] key = key(keys, document.doc);
+          if (!tail.contains(key)) {
+            current.add(new Hit(key, document.score));
+          }
+        }
+        if (current.size() >= count || top.length < width) {
+          return current;
+        }
+      }
+    }
+
+    @Override
+    public boolean isExact() {
+      return true;
+    }
+
+    @Override
+    public Iterator<byte[]> unranked(boolean nulls) {
+      return Collections.emptyIterator();
+    }
+  }
+
+  /// The operands are the query, its options and the tenants.
+  @Override
+  public Iterator<byte[]> matching(@Nullable Object[] operands) {
+    if (operands[0] == null) {
+      return Collections.emptyIterator();
+    }
+    Iterator<String> prefixes = prefixes(operands).iterator();
+    return new Matches(
+        this,
+        new Iterator<>() {
+          @Override
+          public boolean hasNext() {
+            return prefixes.hasNext();
+          }
+
+          @Override
+          public Matches.Part next() {
+            String prefix = prefixes.next();
+            TextSearcher searcher = searcher(new Scope(request(operands), "", prefix));
+            List<byte[]> recent = new ArrayList<>();
+            tailHits(searcher, prefix, hit -> recent.add(hit.rowKey()));
+            return new Matches.Part(recent, searcher, searcher.query());
+          }
+        });
   }
 }

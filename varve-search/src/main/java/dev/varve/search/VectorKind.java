@@ -5,6 +5,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.DerivedIndex;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.DerivedStorage;
+import dev.varve.sql.storage.DerivedView;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE VECTOR INDEX`: an HNSW graph on one column or expression. It also serves pgvector's
@@ -25,6 +26,11 @@ record VectorKind(Resources resources) implements DerivedKind {
   @Override
   public boolean acceptsComputed() {
     return true;
+  }
+
+  @Override
+  public long storedBytes(DerivedView view) {
+    return Manifest.decode(view.get(Manifest.KEY)).bytes();
   }
 
   @Override
@@ -56,8 +62,7 @@ record VectorKind(Resources resources) implements DerivedKind {
 
   @Override
   public DerivedIndex open(Table table, Index index, DerivedStorage storage) {
-    VectorLayout layout =
-        new VectorLayout(new VectorOptions(table, index), storage.store(), resources);
+    VectorLayout layout = new VectorLayout(new VectorOptions(table, index), storage, resources);
     return new LuceneIndex<>(index.name(), layout, storage, resources);
   }
 }

@@ -8,14 +8,16 @@ import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import org.jspecify.annotations.Nullable;
 
 /// The options of a vector index.
 final class VectorOptions {
-  /// A search of a graph compares about this many vectors for each candidate that it keeps.
-  private static final int COMPARISONS_PER_CANDIDATE = 16;
-
   final VectorSpace space;
-  final boolean quantized;
+  final Tenants tenants;
+
+  /// Null if each segment chooses its own.
+  final @Nullable CodeWidth width;
+
   final int links;
   final int efConstruction;
   private final int efSearch;
@@ -24,7 +26,7 @@ final class VectorOptions {
   private final int lists;
 
   VectorOptions(Table table, Index index) {
-    SqlType type = index.columns().size() == 1 ? index.type(table, 0) : SqlType.NULL;
+    SqlType type = index.searchedParts() == 1 ? index.type(table, 0) : SqlType.NULL;
     space = new VectorSpace(type, Metric.of(index));
     String operatorClass = index.shape().classes().get(0);
     if (operatorClass != null
@@ -36,15 +38,21 @@ final class VectorOptions {
     IndexOptions options = new IndexOptions(index);
     boolean flat = index.method().equals("ivfflat");
     if (flat) {
-      options.allowOnly("lists");
+      options.allowOnly("lists", Index.TENANT);
     } else {
-      options.allowOnly("metric", "quantization", "m", "ef_construction", "ef_search");
+      options.allowOnly(
+          "metric", "quantization", "m", "ef_construction", "ef_search", Index.TENANT);
     }
-    quantized =
-        (space.isNative()
-                ? options.choice("quantization", "none", "int8")
-                : options.choice("quantization", "none"))
-            .equals("int8");
+    tenants = new Tenants(index.hasTenant());
+    width =
+        switch (space.isNative()
+            ? options.choice("quantization", "auto", "int4", "int8", "none")
+            : options.choice("quantization", "auto", "none")) {
+          case "int4" -> CodeWidth.FOUR;
+          case "int8" -> CodeWidth.SEVEN;
+          case "none" -> CodeWidth.FLOAT;
+          default -> null;
+        };
     links = options.number("m", 16, 2, 128);
     efConstruction = options.number("ef_construction", 100, 4, 3200);
     efSearch = options.number("ef_search", 64, 1, 10_000);
@@ -60,6 +68,6 @@ final class VectorOptions {
     long probes = statement.settings().get(SettingTable.IVFFLAT_PROBES);
     return probes >= lists
         ? Integer.MAX_VALUE
-        : Math.clamp(rows * probes / lists / COMPARISONS_PER_CANDIDATE, efSearch, 10_000);
+        : Math.clamp(rows * probes / lists / SegmentSearch.COMPARISONS_PER_NODE, efSearch, 10_000);
   }
 }

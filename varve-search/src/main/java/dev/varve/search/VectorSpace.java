@@ -8,14 +8,15 @@ import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.vector.HalfVectorType;
 import dev.varve.sql.type.vector.SparseVector;
 import dev.varve.sql.type.vector.SparseVectorType;
-import org.apache.lucene.index.VectorSimilarityFunction;
-import org.apache.lucene.util.VectorUtil;
 import org.jspecify.annotations.Nullable;
 
-/// The values of a vector index as Lucene stores and compares them. Every type becomes an array of
-/// floats, in which bit strings and the indexes of long sparse vectors are kept as raw bits.
+/// The values of a vector index as it compares them. Every type becomes an array of floats, in
+/// which bit strings and the indexes of long sparse vectors are kept as raw bits.
 final class VectorSpace {
-  /// Larger elements could overflow Lucene's single-precision sums.
+  /// The relative error that a sum in single precision may have.
+  static final double ROUNDING = 4e-6;
+
+  /// Larger elements could overflow single-precision sums.
   private static final float ELEMENT_MAX = 1e15f;
 
   /// With the two highest bits clear, any pattern is a finite float.
@@ -55,18 +56,9 @@ final class VectorSpace {
         : pairs ? 2 * PAIRS_MAX : dimensions;
   }
 
-  /// Returns whether [#declared] gives the true scores, so that the vectors can be quantized.
+  /// Returns whether distances follow from inner products, so that the vectors can be quantized.
   boolean isNative() {
     return !pairs && !metric.isBinary() && metric != Metric.L1;
-  }
-
-  /// Returns the function that Lucene's files name.
-  VectorSimilarityFunction declared() {
-    return switch (metric) {
-      case COSINE -> VectorSimilarityFunction.DOT_PRODUCT;
-      case DOT -> VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT;
-      default -> VectorSimilarityFunction.EUCLIDEAN;
-    };
   }
 
   private static float[] elements(Object value) {
@@ -155,29 +147,41 @@ final class VectorSpace {
     return stored;
   }
 
-  /// Returns a score that is not negative, and higher for nearer vectors.
-  float score(float[] a, float[] b) {
+  /// Returns a number that rises with the distance: its square for L2, twice the distance for the
+  /// cosine, and otherwise the distance itself.
+  float cost(float[] a, float[] b) {
     if (metric.isBinary()) {
-      return scoreOf(bitDistance(a, b));
+      return bitDistance(a, b);
     }
     if (pairs) {
-      return scoreOf(sumOfPairs(a, b));
+      return sumOfPairs(a, b);
     }
-    return scoreOf(
+    return (float)
         switch (metric) {
-          case L2 -> Distances.squaredEuclidean(a, b);
           case L1 -> Distances.taxicab(a, b);
-          default -> Distances.dot(a, b);
-        });
+          case DOT -> -Distances.dot(a, b);
+          default -> Distances.squaredEuclidean(a, b);
+        };
   }
 
-  /// Returns the score of an inner product or a distance; for L2, of a squared distance.
-  float scoreOf(double sum) {
-    return switch (metric) {
-      case COSINE -> (float) Math.max(0, (1 + sum) / 2);
-      case DOT -> VectorUtil.scaleMaxInnerProductScore((float) sum);
-      default -> (float) (1 / (1 + sum));
-    };
+  /// Returns the least distance that SQL may compute for a cost.
+  ///
+  /// @param scale for the inner product, at least the product of the two lengths
+  float floor(double cost, double scale) {
+    return Math.nextDown(
+        (float)
+            switch (metric) {
+              case L2 -> Math.sqrt(Math.max(0, cost)) * (1 - ROUNDING);
+              case COSINE -> cost / 2 - ROUNDING;
+              case DOT -> cost - ROUNDING * scale;
+              default -> cost * (1 - ROUNDING);
+            });
+  }
+
+  /// Returns a vector's length, if the metric is not that of bit strings. The raw bits of indexes
+  /// are too small to count.
+  double length(float[] vector) {
+    return Math.sqrt(Distances.dot(vector, vector));
   }
 
   private float bitDistance(float[] a, float[] b) {
@@ -203,7 +207,7 @@ final class VectorSpace {
       float x = left <= right ? a[2 * i++ + 1] : 0;
       float y = right <= left ? b[2 * j++ + 1] : 0;
       sum +=
-          metric == Metric.L2 ? (x - y) * (x - y) : metric == Metric.L1 ? Math.abs(x - y) : x * y;
+          metric == Metric.DOT ? -x * y : metric == Metric.L1 ? Math.abs(x - y) : (x - y) * (x - y);
     }
   }
 

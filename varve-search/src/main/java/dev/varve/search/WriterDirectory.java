@@ -26,6 +26,9 @@ final class WriterDirectory extends BlockDirectory {
   /// A range delete holds up other commits, so a large file is deleted in parts.
   private static final int BLOCKS_PER_DELETE = 128;
 
+  /// Whether the files that it began with are in an earlier format.
+  final boolean wasObsolete;
+
   private final DerivedStorage storage;
   private final Map<String, Manifest.File> files;
   private final AtomicLong nextId;
@@ -39,6 +42,7 @@ final class WriterDirectory extends BlockDirectory {
     Manifest manifest = Manifest.decode(storage.get(Manifest.KEY));
     files = new ConcurrentHashMap<>(manifest.files());
     nextId = new AtomicLong(manifest.nextFileId());
+    wasObsolete = manifest.isObsolete();
     deleteUnlisted();
   }
 
@@ -69,7 +73,9 @@ final class WriterDirectory extends BlockDirectory {
       listed.put(name, file(name));
     }
     DerivedStorage.Edit edit = storage.edit();
-    edit.put(Manifest.KEY, new Manifest(commit.getGeneration(), nextId.get(), listed).encode());
+    edit.put(
+        Manifest.KEY,
+        new Manifest(Manifest.FORMAT, commit.getGeneration(), nextId.get(), listed).encode());
     applied.forEach(edit::applied);
     int blocks = 0;
     for (Manifest.File file = obsolete.poll(); file != null; file = obsolete.poll()) {

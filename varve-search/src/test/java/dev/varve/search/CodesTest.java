@@ -2,11 +2,12 @@ package dev.varve.search;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.KeyFile;
 import dev.varve.Varve;
 import dev.varve.kv.Store;
+import dev.varve.sql.session.Database;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Scoring by codes must not cost recall, also on data that one byte describes badly.
 final class CodesTest {
@@ -56,25 +56,49 @@ final class CodesTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"L2", "COSINE", "DOT"})
-  void estimates_are_close_and_below_their_ceiling(Metric metric) throws IOException {
+  @CsvSource({
+    "L2, plain",
+    "COSINE, plain",
+    "DOT, plain",
+    "L2, offset",
+    "L2, outliers",
+    "DOT, lopsided"
+  })
+  void floors_are_close_and_below_the_distance(Metric metric, String shape) throws IOException {
     VectorSpace space = new VectorSpace(SqlType.VECTOR.with(DIMENSIONS, 0), metric);
-    List<float[]> base = IntStream.range(0, 300).mapToObj(_ -> space.prepare(point(""))).toList();
-    FloatVectorValues vectors = FloatVectorValues.fromFloats(base, DIMENSIONS);
-    Quantizer quantizer = Quantizer.of(space, vectors);
-    assertNotNull(quantizer);
-    Codes codes = new Codes.Growing(quantizer, vectors);
-    CodeScorer scorer = new CodeScorer(space, vectors, codes, space.prepare(point("")));
-    int above = 0;
-    int estimated = 0;
-    double error = 0;
-    for (int i = 0; i < base.size(); i++) {
-      above += scorer.trueScore(i) > scorer.ceiling(i) ? 1 : 0;
-      estimated += scorer.trueScore(i) != scorer.score(i) ? 1 : 0;
-      error += Math.abs(scorer.score(i) / scorer.trueScore(i) - 1) / base.size();
+    List<float[]> base =
+        IntStream.range(0, 300).mapToObj(_ -> space.prepare(point(shape))).toList();
+    float[] target = space.prepare(point(shape));
+    double widerGap = Double.POSITIVE_INFINITY;
+    for (CodeWidth width : CodeWidth.values()) {
+      Codebook book =
+          Calibration.choose(
+              space, FloatVectorValues.fromFloats(base, DIMENSIONS), width, () -> {});
+      Estimator estimator = new Estimator(book, target);
+      int above = 0;
+      double gap = 0;
+      for (float[] vector : base) {
+        long[] code = book.encode(vector);
+        float truth = space.floor(space.cost(target, vector), 0);
+        float floor = estimator.floor(code, estimator.estimate(code));
+        above += floor > truth ? 1 : 0;
+        gap += Math.abs(truth - floor);
+      }
+      assertTrue(
+          above <= 2 && gap < widerGap, width + ": " + above + ", " + gap + " after " + widerGap);
+      widerGap = gap;
     }
-    assertTrue(
-        above <= 1 && estimated > 250 && error < 0.03, above + " " + estimated + " " + error);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"plain, FOUR", "offset, FOUR", "clusters, FLOAT", "lopsided, FLOAT"})
+  void the_width_suits_the_data(String shape, CodeWidth width) throws IOException {
+    VectorSpace space = new VectorSpace(SqlType.VECTOR.with(DIMENSIONS, 0), Metric.L2);
+    List<float[]> base = IntStream.range(0, 400).mapToObj(_ -> point(shape)).toList();
+    assertEquals(
+        width,
+        Calibration.choose(space, FloatVectorValues.fromFloats(base, DIMENSIONS), null, () -> {})
+            .width());
   }
 
   @Test
@@ -89,7 +113,7 @@ final class CodesTest {
       Resources resources = new Resources();
       for (long taken : new long[] {0, share}) {
         assertTrue(resources.tryReserve(store, taken));
-        try (CodeTable table = CodeTable.of(quantizer, vectors, store, resources, (_, _) -> {})) {
+        try (CodeTable table = CodeTable.of(quantizer, vectors, store, resources)) {
           assertEquals(taken > 0, table instanceof CodeTable.Mapped);
           for (int i = 0; i < base.size(); i++) {
             int at = table.offset(i);
@@ -102,7 +126,6 @@ final class CodesTest {
     }
   }
 
-  /// The first round of queries makes the index encode its segment.
   @ParameterizedTest
   @CsvSource({
     "plain, dot, <#>",
@@ -113,11 +136,18 @@ final class CodesTest {
     "lopsided, l2, <->"
   })
   @Tag("slow")
-  void recall_holds_before_and_after_encoding(String shape, String metric, String operator) {
-    List<float[]> base = IntStream.range(0, 700).mapToObj(_ -> point(shape)).toList();
+  void recall_holds_at_any_width(String shape, String metric, String operator) {
+    List<float[]> base = IntStream.range(0, 1500).mapToObj(_ -> point(shape)).toList();
     try (Sql sql = new Sql()) {
-      create(sql, base, "metric = '" + metric + "', ef_construction = 24, ef_search = 24");
-      for (int round = 0; round < 2; round++) {
+      for (String width : List.of("auto", "int4")) {
+        sql.run("DROP TABLE IF EXISTS t");
+        create(
+            sql,
+            base,
+            "metric = '"
+                + metric
+                + "', ef_construction = 24, ef_search = 24, quantization = "
+                + width);
         double recall = 0;
         for (int i = 0; i < 15; i++) {
           float[] query = point(shape.equals("outliers") ? "plain" : shape);
@@ -126,7 +156,7 @@ final class CodesTest {
                   sql.ids("SELECT id FROM t ORDER BY v " + operator + " ? LIMIT 10", query),
                   sql.ids("SELECT id FROM t ORDER BY 0 + (v " + operator + " ?) LIMIT 10", query));
         }
-        assertTrue(recall / 15 >= 0.97, "round " + round + ": " + recall / 15);
+        assertTrue(recall / 15 >= 0.97, width + ": " + recall / 15);
       }
       sql.verify();
     }
@@ -134,17 +164,17 @@ final class CodesTest {
 
   /// Seen from afar, the codes of a tight cluster cannot be told apart.
   @Test
+  @Tag("slow")
   void near_duplicates_are_ranked_by_their_true_scores() {
     float[] far = point("plain");
     List<float[]> base =
-        IntStream.range(0, 700)
-            .mapToObj(
-                id -> {
-                  float[] noise = point("plain");
-                  return id % 4 != 0
-                      ? noise
-                      : Casts.vector(DIMENSIONS, i -> 9 * far[i] + noise[i] / 300);
-                })
+        IntStream.range(0, 1200)
+            .mapToObj(id -> {
+              float[] noise = point("plain");
+              return id % 4 != 0
+                  ? noise
+                  : Casts.vector(DIMENSIONS, i -> 9 * far[i] + noise[i] / 300);
+            })
             .toList();
     try (Sql sql = new Sql()) {
       create(sql, base, "ef_construction = 24");
@@ -183,6 +213,26 @@ final class CodesTest {
           sql.ids("SELECT id FROM t ORDER BY v <-> ? LIMIT 21", base.get(3)).stream()
               .sorted(Comparator.naturalOrder())
               .toList());
+      sql.verify();
+    }
+  }
+
+  /// More than a megabyte of vectors is staged in a file, which such a store cannot map.
+  @Test
+  @Tag("slow")
+  void an_encrypted_store_builds_an_index_through_its_own_files(@TempDir Path directory) {
+    List<float[]> base =
+        IntStream.range(0, 1500).mapToObj(_ -> Datasets.gaussian(random, 200)).toList();
+    try (Sql sql =
+        new Sql(
+            Database.owning(
+                Varve.builder(directory.resolve("store"))
+                    .key(KeyFile.create(directory.resolve("key")))
+                    .open()))) {
+      create(sql, base, "ef_construction = 24");
+      assertEquals(List.of(7L), sql.ids("SELECT id FROM t ORDER BY v <-> ? LIMIT 1", base.get(7)));
+      long bytes = sql.ids("SELECT pg_relation_size('t_v_idx')").getFirst();
+      assertTrue(bytes > 1500 * 100 && bytes < 0.4 * 1500 * 800, bytes + " bytes");
       sql.verify();
     }
   }

@@ -30,7 +30,11 @@ final class ExpiringIndexTest {
   void a_row_that_outlives_its_segment_does_not_keep_the_deleted_ones() throws IOException {
     IndexWriterConfig config =
         new IndexWriterConfig()
-            .setMergePolicy(new SegmentPolicy(1 << 20, true))
+            .setMergePolicy(
+                new SegmentPolicy(
+                    new TextLayout(TextAnalyzer.standard(), new Tenants(false), List.of(1)),
+                    1 << 20,
+                    true))
             .setMergeScheduler(new SerialMergeScheduler());
     try (IndexWriter writer = new IndexWriter(new ByteBuffersDirectory(), config)) {
       for (long n = 0; n < 300; n++) {

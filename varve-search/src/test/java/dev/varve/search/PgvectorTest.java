@@ -214,7 +214,7 @@ class PgvectorTest {
 
   @Test
   void settings_trade_recall_for_work() {
-    load(1000, 48, _ -> Datasets.gaussian(random, 48));
+    load(2000, 48, _ -> Datasets.gaussian(random, 48));
     Supplier<Object> target = () -> Datasets.gaussian(random, 48);
     sql.run("CREATE INDEX i ON t USING hnsw (v vector_l2_ops) WITH (m = 4, ef_construction = 16)");
     sql.run("SET hnsw.ef_search = 1");

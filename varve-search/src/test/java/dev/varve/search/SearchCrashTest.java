@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -52,8 +53,14 @@ class SearchCrashTest {
   }
 
   @Test
+  void power_cuts_keep_codes_graphs_and_tenants_through_an_erasure() {
+    runWithTenants(1, 7);
+  }
+
+  @Test
   @Tag("soak")
   void power_cuts_at_every_file_operation() {
+    new SearchCrashTest().runWithTenants(0, 1);
     for (int seed = 0; seed < Integer.getInteger("seeds", 3); seed++) {
       new SearchCrashTest().run(seed, 24, 1);
     }
@@ -69,6 +76,75 @@ class SearchCrashTest {
   }
 
   private void run(long seed, int steps, int oneIn) {
+    run(
+        seed,
+        oneIn,
+        (sql, random) -> {
+          Notes.create(sql);
+          Notes.insert(sql, 100);
+          states.add(dump(sql));
+          for (int step = 0; step < steps; step++) {
+            Notes.change(sql, random);
+            states.add(dump(sql));
+            if (step % 4 == 3) {
+              List.of(MAINTENANCE.get(step / 4 % MAINTENANCE.size()), Notes.TEXT, Notes.VECTORS)
+                  .forEach(sql::run);
+            }
+            if (step % 10 == 9) {
+              sql.database().store().flush();
+            }
+            checkAll();
+          }
+        });
+  }
+
+  /// One tenant is large enough for a graph, and the vectors are long enough for codes.
+  private void runWithTenants(long seed, int oneIn) {
+    run(
+        seed,
+        oneIn,
+        (sql, random) -> {
+          Notes.create(sql);
+          sql.run("CREATE TABLE m (id INT PRIMARY KEY, o INT, s TEXT, v VECTOR(20))");
+          sql.load(
+              "INSERT INTO m VALUES (?, ?, ?, ?)",
+              1200,
+              i ->
+                  new Object[] {
+                    i, i < 1100 ? 0 : i % 5, "w" + i % 9, Datasets.gaussian(random, 20)
+                  });
+          states.add(dump(sql));
+          for (String step :
+              List.of(
+                  "CREATE TEXT INDEX ON m (s) WITH (tenant = o)",
+                  "CREATE VECTOR INDEX ON m (v) WITH (tenant = o, ef_construction = 24, ef_search ="
+                      + " 32)",
+                  "DELETE FROM m WHERE id % 40 = 1",
+                  "UPDATE m SET o = 1 WHERE id % 90 = 3",
+                  "VACUUM FULL m")) {
+            sql.run(step);
+            Notes.change(sql, random);
+            states.add(dump(sql));
+            checkAll();
+          }
+        });
+  }
+
+  private static void compareTenants(Sql sql) {
+    for (int tenant = 0; tenant < 2; tenant++) {
+      assertEquals(
+          sql.run("SELECT id FROM m WHERE o = ? AND s = 'w4'", tenant),
+          sql.run(
+              "SELECT id FROM m WHERE o = ? AND MATCH(s) AGAINST('w4') ORDER BY id + 0", tenant));
+      List<Object> row =
+          sql.rows("SELECT id, v FROM m WHERE o = ? ORDER BY id LIMIT 1", tenant).getFirst();
+      assertEquals(
+          List.of(row.getFirst()),
+          sql.ids("SELECT id FROM m WHERE o = ? ORDER BY v <-> ? LIMIT 1", tenant, row.getLast()));
+    }
+  }
+
+  private void run(long seed, int oneIn, BiConsumer<Sql, Random> workload) {
     MemoryFileSystem disk = new MemoryFileSystem();
     Random random = new Random(seed);
     Random faults = new Random(~seed);
@@ -85,21 +161,7 @@ class SearchCrashTest {
                         cut(disk, faults, "seed " + seed + " at " + operation);
                       }
                     }))) {
-      Notes.create(sql);
-      Notes.insert(sql, 100);
-      states.add(dump(sql));
-      for (int step = 0; step < steps; step++) {
-        Notes.change(sql, random);
-        states.add(dump(sql));
-        if (step % 4 == 3) {
-          List.of(MAINTENANCE.get(step / 4 % MAINTENANCE.size()), Notes.TEXT, Notes.VECTORS)
-              .forEach(sql::run);
-        }
-        if (step % 10 == 9) {
-          sql.database().store().flush();
-        }
-        checkAll();
-      }
+      workload.accept(sql, random);
     }
     checkAll();
     assertTrue(operations.get() > 5 * oneIn, "too few power cuts");
@@ -113,14 +175,13 @@ class SearchCrashTest {
     MemoryFileSystem files = disk.crash(image);
     int started = states.size();
     Future<String> state =
-        recovery.submit(
-            () -> {
-              try {
-                return recover(files);
-              } finally {
-                images.release();
-              }
-            });
+        recovery.submit(() -> {
+          try {
+            return recover(files);
+          } finally {
+            images.release();
+          }
+        });
     cuts.add(new Cut(state, acknowledged, started, image + ", " + label));
   }
 
@@ -143,6 +204,9 @@ class SearchCrashTest {
     try (Sql sql = open(files)) {
       String state = dump(sql);
       Notes.compare(sql);
+      if (sql.session().schema().findTable("m") != null) {
+        compareTenants(sql);
+      }
       sql.verify();
       List.of(Notes.TEXT, Notes.VECTORS).forEach(sql::run);
       Notes.insert(sql, 3);

@@ -75,7 +75,7 @@ class VectorTest {
   @Test
   @Tag("slow")
   void deleted_neighbours_are_replaced_and_their_space_is_freed() {
-    create(1200, 256, "ef_construction = 16, ef_search = 300");
+    create(1200, 256, "ef_construction = 16, ef_search = 300, quantization = none");
     long blocks = sql.stored().count(sql.keys("i", 2));
     String nearest = "SELECT id FROM t ORDER BY v <-> ? LIMIT ";
     float[] target = Datasets.gaussian(random, 256);

@@ -37,14 +37,47 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe
 /// @lifetime until its database closes
 public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
+  /// Each of the two rankings of a hybrid search has at least this many entries.
+  private static final int CANDIDATES_MIN = 50;
+
+  /// The fused score of an entry that is first in both rankings.
+  private static final double FUSED_MAX = 2.0 / 61;
+
   private final Database database;
   private final String table;
+  private final boolean hybrid;
 
   /// Uses the table of this name, and creates it and its index if they are missing.
   ///
   /// @param dimension the length of the embedding model's vectors
   /// @throws IllegalArgumentException if the table exists with another dimension
   public VarveEmbeddingStore(Database database, String table, int dimension) {
+    this(database, table, dimension, false);
+  }
+
+  /// Returns a store that also ranks by the words of a request's `query`, and fuses both rankings.
+  /// It adds a text index to the table if that is missing.
+  ///
+  /// @param analyzer that of a new text index, such as `standard` or `english`
+  public static VarveEmbeddingStore hybrid(
+      Database database, String table, int dimension, String analyzer) {
+    VarveEmbeddingStore store = new VarveEmbeddingStore(database, table, dimension, true);
+    String create =
+        "CREATE TEXT INDEX IF NOT EXISTS %s ON %s (text) WITH (analyzer = %s)"
+            .formatted(
+                Names.quote(table + "_text"),
+                store.table,
+                Names.quote(ensureNotBlank(analyzer, "analyzer")));
+    try (Session session = ToolSession.open(database)) {
+      if (session.schema().findIndexOwner(table + "_text") == null) {
+        session.execute(create).close();
+      }
+    }
+    return store;
+  }
+
+  private VarveEmbeddingStore(Database database, String table, int dimension, boolean hybrid) {
+    this.hybrid = hybrid;
     this.database = database;
     this.table = Names.quote(ensureNotBlank(table, "table"));
     SqlType vector = SqlType.named("vector", List.of(dimension));
@@ -123,13 +156,12 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
             .boxed()
             .sorted(Comparator.comparing(i -> ids.get(i)))
             .toList();
-    write(
-        session -> {
-          for (int i : order) {
-            TextSegment segment = segments == null ? null : segments.get(i);
-            session.execute(upsert, row(ids.get(i), embeddings.get(i), segment)).close();
-          }
-        });
+    write(session -> {
+      for (int i : order) {
+        TextSegment segment = segments == null ? null : segments.get(i);
+        session.execute(upsert, row(ids.get(i), embeddings.get(i), segment)).close();
+      }
+    });
   }
 
   private static @Nullable Object[] row(
@@ -154,7 +186,8 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
   @Override
   public void removeAll(Filter filter) {
     List<Object> parameters = new ArrayList<>();
-    String delete = "DELETE FROM " + table + where(ensureNotNull(filter, "filter"), parameters);
+    String delete =
+        "DELETE FROM " + table + " WHERE " + condition(ensureNotNull(filter, "filter"), parameters);
     write(session -> session.execute(delete, parameters.toArray()).close());
   }
 
@@ -173,32 +206,57 @@ public final class VarveEmbeddingStore implements EmbeddingStore<TextSegment> {
   public EmbeddingSearchResult<TextSegment> search(EmbeddingSearchRequest request) {
     List<Object> parameters =
         new ArrayList<>(List.of(request.queryEmbedding().vector(), request.maxResults()));
+    boolean fuses = hybrid && request.query() != null;
+    if (fuses) {
+      parameters.addAll(List.of(Math.max(CANDIDATES_MIN, request.maxResults()), request.query()));
+    }
+    String filter = condition(request.filter(), parameters);
     String query =
-        "SELECT embedding <=> $1, id, embedding, text, metadata, metadata_types FROM "
-            + table
-            + where(request.filter(), parameters)
-            + " ORDER BY embedding <=> $1 LIMIT $2";
+        fuses
+            ? fused(filter)
+            : "SELECT embedding <=> $1, id, embedding, text, metadata, metadata_types FROM %s WHERE %s ORDER BY embedding <=> $1 LIMIT $2"
+                .formatted(table, filter);
     try (Session session = ToolSession.open(database);
         SqlResult result = session.execute(query, parameters.toArray())) {
       return new EmbeddingSearchResult<>(
           result.toList().stream()
-              .map(VarveEmbeddingStore::match)
+              .map(row -> match(row, fuses))
               .filter(match -> match.score() >= request.minScore())
               .toList());
     }
   }
 
-  private static String where(@Nullable Filter filter, List<Object> parameters) {
-    return filter == null
-        ? ""
-        : " WHERE text IS NOT NULL AND (" + new FilterSql(parameters).condition(filter) + ")";
+  private String fused(String filter) {
+    return """
+    WITH nearest AS (
+      SELECT id, rank() OVER (ORDER BY embedding <=> $1) AS place FROM %1$s WHERE %2$s
+      ORDER BY embedding <=> $1 LIMIT $3
+    ), words AS (
+      SELECT id, rank() OVER (ORDER BY %3$s DESC) AS place FROM %1$s WHERE %2$s AND %3$s
+      ORDER BY %3$s DESC LIMIT $3
+    ), best AS (
+      SELECT id, rrf(nearest.place, words.place) AS score FROM nearest FULL JOIN words USING (id)
+      ORDER BY score DESC, id LIMIT $2
+    )
+    SELECT score, id, embedding, text, metadata, metadata_types FROM best JOIN %1$s USING (id)
+    ORDER BY score DESC, id
+    """
+        .formatted(table, filter, "MATCH(text) AGAINST($4 IN NATURAL LANGUAGE MODE)");
   }
 
-  private static EmbeddingMatch<TextSegment> match(List<@Nullable Object> row) {
-    double distance = (Double) requireNonNull(row.get(0));
+  private static String condition(@Nullable Filter filter, List<Object> parameters) {
+    return filter == null
+        ? "true"
+        : "text IS NOT NULL AND (" + new FilterSql(parameters).condition(filter) + ")";
+  }
+
+  private static EmbeddingMatch<TextSegment> match(List<@Nullable Object> row, boolean fused) {
+    double value = (Double) requireNonNull(row.get(0));
     return new EmbeddingMatch<>(
         // A zero vector has no direction and sorts last.
-        Double.isNaN(distance) ? 0 : RelevanceScore.fromCosineSimilarity(1 - distance),
+        fused
+            ? value / FUSED_MAX
+            : Double.isNaN(value) ? 0 : RelevanceScore.fromCosineSimilarity(1 - value),
         (String) row.get(1),
         Embedding.from((float[]) row.get(2)),
         row.get(3) instanceof String text

@@ -3,6 +3,7 @@ package dev.varve.langchain4j;
 import static dev.langchain4j.store.embedding.filter.MetadataFilterBuilder.metadataKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.langchain4j.data.document.Metadata;
 import dev.langchain4j.data.embedding.Embedding;
@@ -19,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -98,9 +102,8 @@ class VarveEmbeddingStoreTest {
 
   @Test
   void a_failed_call_adds_nothing_and_an_existing_id_is_replaced() {
-    assertThatThrownBy(
-            () ->
-                store.addAll(List.of("a", "b"), List.of(EAST, Embedding.from(new float[3])), null))
+    assertThatThrownBy(() ->
+            store.addAll(List.of("a", "b"), List.of(EAST, Embedding.from(new float[3])), null))
         .hasMessageContaining("expected 2 dimensions, not 3");
     assertThat(search(10, null)).isEmpty();
     store.addAll(List.of("a"), List.of(EAST), List.of(TextSegment.from("old")));
@@ -184,5 +187,36 @@ class VarveEmbeddingStoreTest {
     }
     assertThat(search(1, metadataKey("n").isEqualTo(2)).getFirst().embedded().metadata().toMap())
         .isEqualTo(Map.of("n", 2L, "tags", "[1]", "ok", "true"));
+  }
+
+  @Test
+  void a_hybrid_store_also_finds_words() {
+    try (Database database = Database.inMemory()) {
+      EmbeddingStore<TextSegment> plain = new VarveEmbeddingStore(database, "notes", 2);
+      for (int i = 0; i < 80; i++) {
+        String text = i >= 78 ? "error -4711 in the grippers" : "note " + i;
+        plain.add(
+            Embedding.from(new float[] {80, i}),
+            TextSegment.from(text, Metadata.from("n", "n" + i)));
+      }
+      EmbeddingStore<TextSegment> store =
+          VarveEmbeddingStore.hybrid(database, "notes", 2, "english");
+      var request =
+          EmbeddingSearchRequest.builder()
+              .queryEmbedding(Embedding.from(new float[] {1, 0}))
+              .filter(metadataKey("n").isNotEqualTo("n78"))
+              .maxResults(2);
+      Function<EmbeddingStore<TextSegment>, Set<String>> found =
+          each ->
+              each.search(request.build()).matches().stream()
+                  .map(match -> match.embedded().metadata().getString("n"))
+                  .collect(Collectors.toSet());
+      assertEquals(Set.of("n0", "n1"), found.apply(store));
+      request.query("why does the gripper say -4711?");
+      assertEquals(Set.of("n0", "n79"), found.apply(store));
+      assertEquals(Set.of("n0", "n1"), found.apply(plain));
+      assertEquals(1, store.search(request.query("0").build()).matches().getFirst().score(), 1e-9);
+      assertEquals(1, store.search(request.minScore(0.9).build()).matches().size());
+    }
   }
 }

@@ -9,8 +9,13 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,9 +29,9 @@ import org.postgresql.PGConnection;
 /// Loads, indexes and searches vectors in a Varve server and in PostgreSQL with pgvector, through
 /// the PostgreSQL JDBC driver, and prints a Markdown table.
 ///
-/// The properties are `sets` (of `fashion`, `sift` and `embeddings`), `rows`, `rounds` for loads,
-/// `seconds` for each kind of query, `memory` for `maintenance_work_mem`, and `servers`, which can
-/// leave one server out.
+/// The properties are `sets` (of `fashion`, `sift`, `embeddings` and `.fvecs` files), `rows`,
+/// `rounds` for loads, `seconds` for each kind of query, `memory` for `maintenance_work_mem`, and
+/// `servers`, which can leave one server out.
 public final class PgvectorBenchmark {
   private static final int ROWS = Integer.getInteger("rows", 30_000);
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
@@ -84,8 +89,24 @@ public final class PgvectorBenchmark {
         yield new DataSet(
             "embeddings", all.subList(0, ROWS), all.subList(ROWS, all.size()), "<=>", "cosine");
       }
-      default -> throw new IllegalArgumentException("expected fashion, sift or embeddings");
+      default -> fromFile(Path.of(name));
     };
+  }
+
+  /// Reads vectors of length 1, of which the last are the queries.
+  private static DataSet fromFile(Path file) throws IOException {
+    ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+    List<float[]> all = new ArrayList<>();
+    while (in.hasRemaining()) {
+      all.add(Casts.vector(in.getInt(), _ -> in.getFloat()));
+    }
+    int rows = all.size() - QUERIES;
+    return new DataSet(
+        file.getFileName().toString(),
+        all.subList(0, Math.min(ROWS, rows)),
+        all.subList(rows, all.size()),
+        "<=>",
+        "cosine");
   }
 
   private static DataSet euclidean(String name, List<float[]> base, List<float[]> queries) {
@@ -135,12 +156,29 @@ public final class PgvectorBenchmark {
                 server,
                 "CREATE INDEX t_v ON t USING hnsw (v vector_%s_ops) WITH (m = 16, ef_construction = 64)"
                     .formatted(data.opClass())));
+    size();
     List<List<Long>> truth = nearest(_ -> true);
     for (int beam : BEAMS) {
       search("`ef_search` " + beam, beam, "", truth);
     }
     search(
         "one row in five passes", BEAMS.getFirst(), "WHERE kind < 2", nearest(id -> id % 10 < 2));
+  }
+
+  /// Prints the size of the index as a share of the vectors' bytes.
+  private void size() throws SQLException {
+    double bytes = (double) Float.BYTES * data.base().size() * data.base().getFirst().length;
+    List<Double> shares = new ArrayList<>();
+    for (Connection server : servers) {
+      try (PreparedStatement size =
+          server.prepareStatement("SELECT pg_relation_size(?::regclass)")) {
+        shares.add(SearchBenchmark.ids(size, "t_v").getFirst() / bytes);
+      }
+    }
+    print(
+        "index size, × the vectors",
+        shares.stream().map(each -> String.format(Locale.ROOT, "%.2f", each)).toList(),
+        shares.getLast() / shares.getFirst());
   }
 
   private List<List<Long>> nearest(IntPredicate passes) {

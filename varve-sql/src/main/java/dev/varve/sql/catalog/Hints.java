@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// What was declared about a table and cannot change a result: storage options, and the collations
 /// that order as the default does. The system tables show it, so that tools find what they wrote.
+/// The [Analyzers] of columns are stored in the same way.
 ///
 /// @param parts names and values in their declared order, by [part][Entry#comments] of the entry
 public record Hints(Map<String, Map<String, String>> parts) {

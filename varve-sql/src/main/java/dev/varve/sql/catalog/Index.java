@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.type.Lsn;
 import dev.varve.sql.type.SqlType;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -38,6 +40,9 @@ public record Index(
 
   /// Stands in [#columns] for a part of the key that is computed.
   public static final int EXPRESSION = -2;
+
+  /// The option of a text or vector index whose last column separates tenants.
+  public static final String TENANT = "tenant";
 
   /// The statement or clause that declared an index.
   public enum Origin {
@@ -138,8 +143,59 @@ public record Index(
 
   /// Returns the index with its parts in their declared order, for display only.
   public Index asDeclared() {
+    if (hasTenant()) {
+      Map<String, String> others = new HashMap<>(options);
+      others.remove(TENANT);
+      return copy(columns.subList(0, searchedParts()), others);
+    }
     Exclusion exclusion = shape.exclusion();
     return exclusion == null ? this : rearranged(exclusion.declared(), exclusion.asDeclared());
+  }
+
+  /// Returns whether this is a text or vector index.
+  public boolean isSearch() {
+    return kind.equals(Analyzers.INDEX_KIND) || kind.equals("vector");
+  }
+
+  /// Returns whether the last part of the key is a tenant column.
+  public boolean hasTenant() {
+    return isSearch() && options.containsKey(TENANT);
+  }
+
+  /// Returns the number of parts of the key that precede the tenant column, if there is one.
+  public int searchedParts() {
+    return columns.size() - (hasTenant() ? 1 : 0);
+  }
+
+  /// Returns the options, with the present name of the tenant column.
+  public Map<String, String> declaredOptions(Table table) {
+    Map<String, String> declared = new LinkedHashMap<>(options);
+    if (hasTenant()) {
+      declared.put(TENANT, table.columns().get(columns.getLast()).name());
+    }
+    return declared;
+  }
+
+  /// Returns a copy with other options.
+  public Index withOptions(Map<String, String> value) {
+    return copy(columns, value);
+  }
+
+  private Index copy(List<Integer> parts, Map<String, String> newOptions) {
+    return new Index(
+        id,
+        name,
+        space,
+        kind,
+        role,
+        parts,
+        descending.subList(0, parts.size()),
+        newOptions,
+        ready,
+        shape,
+        origin,
+        deferral,
+        isOutdated);
   }
 
   /// Returns a copy with the listed parts in that order, and with their operators.

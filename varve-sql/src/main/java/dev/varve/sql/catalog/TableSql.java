@@ -33,7 +33,7 @@ public record TableSql(SqlText text) {
         + parts(table, index.asDeclared(), false)
         + included(table, index)
         + (index.shape().nullsNotDistinct() ? " NULLS NOT DISTINCT" : "")
-        + options(index, hints)
+        + options(table, index, hints)
         + (predicate == null ? "" : " WHERE " + text.predicate(predicate, table.columns()));
   }
 
@@ -59,19 +59,16 @@ public record TableSql(SqlText text) {
     return requireNonNull(index.shape().exclusion()).operators().get(part);
   }
 
-  private String options(Index index, Map<String, String> hints) {
+  private String options(Table table, Index index, Map<String, String> hints) {
     StringJoiner options = new StringJoiner(", ", " WITH (", ")").setEmptyValue("");
-    new TreeMap<>(index.options())
+    new TreeMap<>(index.declaredOptions(table))
         .forEach(
             (name, value) -> options.add(text.name(name) + "='" + value.replace("'", "''") + "'"));
-    hints.forEach(
-        (name, value) ->
-            options.add(
-                text.name(name)
-                    + "="
-                    + (text.name(value).equals(value)
-                        ? value
-                        : "'" + value.replace("'", "''") + "'")));
+    hints.forEach((name, value) ->
+        options.add(
+            text.name(name)
+                + "="
+                + (text.name(value).equals(value) ? value : "'" + value.replace("'", "''") + "'")));
     return options.toString();
   }
 
@@ -89,11 +86,10 @@ public record TableSql(SqlText text) {
   public static List<String> partNames(Table table, Index stored) {
     Index index = stored.asDeclared();
     return IntStream.range(0, index.columns().size())
-        .mapToObj(
-            i ->
-                index.columns().get(i) == Index.EXPRESSION
-                    ? AS_WRITTEN.part(table, index, i)
-                    : table.columns().get(index.columns().get(i)).name())
+        .mapToObj(i ->
+            index.columns().get(i) == Index.EXPRESSION
+                ? AS_WRITTEN.part(table, index, i)
+                : table.columns().get(index.columns().get(i)).name())
         .toList();
   }
 
@@ -124,7 +120,7 @@ public record TableSql(SqlText text) {
           + index.method()
           + parts(table, index.asDeclared(), true)
           + included(table, index)
-          + options(index, Map.of())
+          + options(table, index, Map.of())
           + (predicate == null ? "" : " WHERE (" + text.predicate(predicate, table.columns()) + ")")
           + index.deferral().sql();
     }

@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -81,9 +82,7 @@ final class AlterTable {
         // A recorder sets them for every column at once, and nothing depends on them.
         List<Ddl.Change> run =
             changes.stream().skip(i).takeWhile(Ddl.SetColumnOptions.class::isInstance).toList();
-        edit(
-            draft ->
-                run.forEach(each -> SeriesOptions.alterColumn(draft, (Ddl.SetColumnOptions) each)));
+        edit(draft -> run.forEach(each -> setColumnOptions(draft, (Ddl.SetColumnOptions) each)));
         i += run.size() - 1;
         continue;
       }
@@ -112,29 +111,26 @@ final class AlterTable {
     TableDraft draft = draft();
     Predicate<Name> exists = column -> draft.original.columnIndex(column.text()) >= 0;
     return changes.stream()
-        .allMatch(
-            change ->
-                switch (change) {
-                  case Ddl.RenameTo _, Ddl.RenameColumn _, Ddl.RenameConstraint _ -> false;
-                  case Ddl.DropColumn drop -> drop.ifExists() || exists.test(drop.column());
-                  case Ddl.SetType set -> exists.test(set.column());
-                  case Ddl.SetDefault set -> set.value() != null || exists.test(set.column());
-                  case Ddl.SetNotNull set -> set.notNull() || exists.test(set.column());
-                  case Ddl.DropConstraint drop ->
-                      drop.ifExists()
-                          || new ConstraintNames(draft).all().contains(drop.name().text());
-                  default -> true;
-                });
+        .allMatch(change ->
+            switch (change) {
+              case Ddl.RenameTo _, Ddl.RenameColumn _, Ddl.RenameConstraint _ -> false;
+              case Ddl.DropColumn drop -> drop.ifExists() || exists.test(drop.column());
+              case Ddl.SetType set -> exists.test(set.column());
+              case Ddl.SetDefault set -> set.value() != null || exists.test(set.column());
+              case Ddl.SetNotNull set -> set.notNull() || exists.test(set.column());
+              case Ddl.DropConstraint drop ->
+                  drop.ifExists() || new ConstraintNames(draft).all().contains(drop.name().text());
+              default -> true;
+            });
   }
 
   private static boolean isReadByUsing(Ddl.Change change, List<Ddl.Change> all) {
     return change instanceof Ddl.DropColumn drop
         && all.stream()
-            .anyMatch(
-                other ->
-                    other instanceof Ddl.SetType set
-                        && set.using() != null
-                        && Identifiers.names(set.using().text()).contains(drop.column().text()));
+            .anyMatch(other ->
+                other instanceof Ddl.SetType set
+                    && set.using() != null
+                    && Identifiers.names(set.using().text()).contains(drop.column().text()));
   }
 
   private static Pass pass(Ddl.Change change) {
@@ -188,7 +184,7 @@ final class AlterTable {
       case Ddl.AlterConstraint alter -> constraints().alter(alter.name(), alter.checking());
       case Ddl.ValidateConstraint validate -> constraints().validate(validate.name());
       case Ddl.SetOptions set -> setOptions(set.options());
-      case Ddl.SetColumnOptions set -> edit(draft -> SeriesOptions.alterColumn(draft, set));
+      case Ddl.SetColumnOptions set -> edit(draft -> setColumnOptions(draft, set));
       case Ddl.ForceRowSecurity set ->
           ddl.put(ddl.schema().entry(tableId).with(Entry.Flag.FORCE_ROW_SECURITY, set.on()));
       case Ddl.SwitchRowSecurity set ->
@@ -292,17 +288,13 @@ final class AlterTable {
     draft.change(rename.column(), column -> column.withName(rename.to().text()));
     List<Column> both = new ArrayList<>(draft.original.columns());
     both.add(draft.columns.get(position));
-    draft.replaceExpressions(
-        text -> {
-          String renamed =
-              Identifiers.rename(
-                  text,
-                  rename.column().text(),
-                  rename.to().text(),
-                  sql -> usesLastColumn(sql, both));
-          draft.compile(renamed);
-          return renamed;
-        });
+    draft.replaceExpressions(text -> {
+      String renamed =
+          Identifiers.rename(
+              text, rename.column().text(), rename.to().text(), sql -> usesLastColumn(sql, both));
+      draft.compile(renamed);
+      return renamed;
+    });
   }
 
   /// Tells a column from a function, type or keyword of the same spelling.
@@ -396,12 +388,11 @@ final class AlterTable {
     PieceWriter.dropColumn(ddl.statement(), ddl.schema().table(tableId), position);
     UnaryOperator<List<Integer>> shift =
         columns -> columns.stream().map(i -> i > position ? i - 1 : i).toList();
-    edit(
-        rest -> {
-          SeriesOptions.dropColumn(rest, rest.columns.remove(position).slot());
-          rest.indexes.replaceAll(index -> index.withPositions(shift));
-          rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
-        });
+    edit(rest -> {
+      SeriesOptions.dropColumn(rest, rest.columns.remove(position).slot());
+      rest.indexes.replaceAll(index -> index.withPositions(shift));
+      rest.foreignKeys.replaceAll(key -> key.withPositions(shift));
+    });
   }
 
   private void setExpression(Ddl.SetExpression set) {
@@ -429,6 +420,14 @@ final class AlterTable {
       Set<Integer> changed = Set.of(draft.position(name));
       ColumnTypes.recheckForeignKeys(
           ddl, draft.rewrite(draft.space.engine(), changed, Map.of()), changed);
+    }
+  }
+
+  private static void setColumnOptions(TableDraft draft, Ddl.SetColumnOptions set) {
+    if (set.options().containsKey(Analyzers.OPTION)) {
+      new SearchIndexes(draft).declare(set);
+    } else {
+      SeriesOptions.alterColumn(draft, set);
     }
   }
 }

@@ -25,6 +25,7 @@ import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -147,8 +148,18 @@ public final class DdlExecutor {
     return 0;
   }
 
-  /// Skips the tables that the caller may not maintain, with a warning for those that are named.
   private void analyze(Ddl.Analyze analyze) {
+    if (analyze.full()) {
+      throw new SqlException(
+              SqlState.ACTIVE_SQL_TRANSACTION, "VACUUM FULL cannot run inside a transaction block")
+          .withHint("Commit first, and send it as a statement of its own.");
+    }
+    var _ = maintained(analyze);
+  }
+
+  /// Returns the statement's tables, after gathering their statistics if it asks for that. Skips
+  /// those that the caller may not maintain, with a warning if they are named.
+  List<Table> maintained(Ddl.Analyze analyze) {
     List<Table> tables = new ArrayList<>();
     if (analyze.tables().isEmpty()) {
       ddl.schema().tables().stream().filter(this::mayAnalyze).forEach(tables::add);
@@ -173,6 +184,7 @@ public final class DdlExecutor {
     if (analyze.samples()) {
       tables.forEach(table -> TableStatistics.analyze(ddl.statement(), table));
     }
+    return tables;
   }
 
   private boolean mayAnalyze(Table table) {

@@ -38,7 +38,10 @@ record IndexDefinitions(TableDraft draft) {
   /// Returns the index of `CREATE INDEX`.
   Index index(Ddl.CreateIndex create) {
     Index.Role role = create.unique() ? Index.Role.UNIQUE : Index.Role.PLAIN;
-    return define(create, role, Index.Origin.INDEX, Deferral.NOT_DEFERRABLE, "idx");
+    SearchIndexes search = new SearchIndexes(draft);
+    return search.withAnalyzer(
+        define(
+            search.withTenant(create), role, Index.Origin.INDEX, Deferral.NOT_DEFERRABLE, "idx"));
   }
 
   /// Adds a primary key or a unique constraint, and returns its index.
@@ -132,7 +135,7 @@ record IndexDefinitions(TableDraft draft) {
     Index.Role role = source.unique() ? role(origin, source.deferral()) : Index.Role.PLAIN;
     List<String> words = new ArrayList<>();
     Index declared = source.asDeclared();
-    for (int i = 0; i < source.columns().size(); i++) {
+    for (int i = 0; i < declared.columns().size(); i++) {
       IndexShape.Expression computed = declared.shape().expressions().get(i);
       words.add(
           computed == null
@@ -359,6 +362,9 @@ record IndexDefinitions(TableDraft draft) {
       if (index.unique() || index.descending().contains(true) || !supported) {
         problem = "this kind of index cannot be unique, descending or partial, or have expressions";
       } else {
+        if (index.hasTenant()) {
+          SearchIndexes.validateTenant(table, index);
+        }
         draft.ddl.statement().indexKind(index).validate(table, index);
       }
     } else if (!index.options().isEmpty()) {

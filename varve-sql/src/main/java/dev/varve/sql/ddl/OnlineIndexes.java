@@ -364,7 +364,7 @@ public record OnlineIndexes(SqlStore store, FunctionRegistry functions, Interrup
     return new DdlContext(context, new SchemaEditor(context), functions);
   }
 
-  private <T> T transact(Function<StatementContext, T> body) {
+  <T> T transact(Function<StatementContext, T> body) {
     while (true) {
       try (SqlTransaction transaction = store.begin(Isolation.READ_COMMITTED, false, interrupts)) {
         T result = transaction.run(0, body);

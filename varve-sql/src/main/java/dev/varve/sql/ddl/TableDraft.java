@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static dev.varve.sql.ddl.DdlContext.error;
 
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
@@ -122,7 +123,7 @@ final class TableDraft {
     }
     Table saved = ddl.put(namespace, build());
     Entry entry = ddl.schema().entry(saved.id());
-    Hints hints = entry.hints();
+    Hints hints = Analyzers.remember(entry.hints(), original);
     for (UnaryOperator<Hints> change : hintChanges) {
       hints = change.apply(hints);
     }
@@ -149,6 +150,10 @@ final class TableDraft {
         hintChanges.add(hints -> hints.with(part, option, value.equals("none") ? null : value));
       }
     });
+  }
+
+  void changeHints(UnaryOperator<Hints> change) {
+    hintChanges.add(change);
   }
 
   /// Records the table's own options that are only hints.

@@ -2,6 +2,7 @@ package dev.varve.sql.ddl;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Check;
 import dev.varve.sql.catalog.Column;
@@ -18,6 +19,7 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.TypeContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +68,14 @@ public final class TableText {
     added.forEach(
         each -> after.append("\nALTER TABLE " + name(schema, table) + " ADD " + each + ";"));
     for (Column column : table.columns()) {
+      String analyzer =
+          Analyzers.assignment(
+              schema.entry(table.id()).hints(), table, table.columnIndex(column.name()));
+      if (analyzer != null) {
+        after.append(
+            "\nALTER TABLE %s ALTER COLUMN %s SET (%s);"
+                .formatted(name(schema, table), Names.quote(column.name()), analyzer));
+      }
       RecordedField field = RecordedField.of(table, column);
       if (field != null) {
         after.append(

@@ -194,7 +194,10 @@ public final class Prepared {
             : context.role() == ShardRole.COORDINATOR
                 ? ShardLocks.of(bound, binder.writes(), schema)
                 : Map.of();
-    command = optimizer.optimize(bound);
+    command =
+        statement instanceof Statement.Declare cursor && !cursor.hold()
+            ? optimizer.optimizeCursor(bound)
+            : optimizer.optimize(bound);
     currentRow = binder.currentRow();
     bytes = BASE_BYTES + binder.bytes();
 

@@ -186,4 +186,9 @@ public interface FunctionContext extends TypeContext {
   default boolean isStrict() {
     return settings().isStrict();
   }
+
+  /// Estimates the bytes of one of a table's spaces on all shards.
+  default long estimateBytes(Table table, Space space) {
+    return estimateBytesOfAllShards(space);
+  }
 }

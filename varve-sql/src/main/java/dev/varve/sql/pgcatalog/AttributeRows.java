@@ -1,6 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
 import dev.varve.sql.catalog.Acl;
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Ancestry;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Composite;
@@ -18,8 +19,10 @@ import dev.varve.sql.catalog.SystemTable;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserCollation;
 import dev.varve.sql.type.Collation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of `pg_attribute` and `pg_attrdef`.
@@ -82,8 +85,13 @@ final class AttributeRows {
           !index && definition instanceof Table table
               ? RecordedField.of(table, columns.get(i))
               : null;
-      if (field != null) {
-        rows.added.getLast().set("attoptions", field.assignments());
+      List<String> options = new ArrayList<>(field == null ? List.of() : field.assignments());
+      if (!index && definition instanceof Table table) {
+        Optional.ofNullable(Analyzers.assignment(relation.entry().hints(), table, i))
+            .ifPresent(options::add);
+      }
+      if (!options.isEmpty()) {
+        rows.added.getLast().set("attoptions", options);
       }
       Acl acl = index ? Acl.EMPTY : relation.entry().grants().of(columns.get(i));
       if (!acl.items().isEmpty()) {

@@ -1,5 +1,7 @@
 package dev.varve.sql.pgcatalog;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.EntryKind;
@@ -95,11 +97,11 @@ final class RelationRows {
       storage(rows, row, table, index == null ? table.space() : index.space());
     }
     if (index != null) {
-      Map<String, String> options = new LinkedHashMap<>(index.options());
+      Map<String, String> options = index.declaredOptions(requireNonNull(table));
       options.putAll(entry.hints().of(Entry.part(index)));
       row.set("relam", AccessMethods.oid(index))
           .set("relfilenode", relation.oid())
-          .set("relnatts", index.columns().size() + index.shape().included().size())
+          .set("relnatts", index.searchedParts() + index.shape().included().size())
           .set("reloptions", options(options));
       return;
     }

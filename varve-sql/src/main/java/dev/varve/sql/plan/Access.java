@@ -133,10 +133,9 @@ public sealed interface Access {
           table,
           index,
           prefix.stream()
-              .map(
-                  values ->
-                      new IndexRanges.Choices(
-                          values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS))))
+              .map(values ->
+                  new IndexRanges.Choices(
+                      values.size(), values.stream().anyMatch(v -> v.is(Op.ELEMENTS))))
               .toList(),
           Zone.sources(zones),
           end(low),
@@ -215,12 +214,11 @@ public sealed interface Access {
     }
   }
 
-  /// Narrows the rows by several indexes at once, and by rank. The rows must be filtered again.
+  /// Narrows the rows by several indexes at once. The rows must be filtered again.
   ///
   /// @param filters accesses that each find all wanted rows
-  /// @param fallback used if neither the filters nor the ranking turn out to be selective
-  record Combined(List<Access> filters, @Nullable Ranking ranking, Access fallback)
-      implements Access {
+  /// @param fallback used if the filters turn out not to be selective
+  record Combined(List<Access> filters, Access fallback) implements Access {
     /// Returns the fallback's source. The executor combines the others with it.
     @Override
     public RowSource source(Table table) {
@@ -231,24 +229,55 @@ public sealed interface Access {
     public List<Scalar> operands() {
       List<Scalar> all = new ArrayList<>(fallback.operands());
       filters.forEach(filter -> all.addAll(filter.operands()));
-      if (ranking != null) {
-        all.addAll(
-            List.of(ranking.query(), ranking.count(), ranking.offset(), ranking.condition()));
-      }
       return all;
     }
   }
 
-  /// Asks a derived index for the best `count + offset` rows that satisfy a condition.
+  /// Reads the rows that satisfy a condition in the order of a derived index.
   ///
-  /// @param keepsTies whether further sort keys decide among equally good rows
+  /// @param condition what a row must satisfy besides the ranking's own conditions
+  /// @param filters accesses that each find all wanted rows
+  /// @param fallback finds the rows to sort if the index turns out to cost more
+  /// @param fallbackConditions what the fallback's rows must satisfy
+  record Ranked(
+      Ranking ranking,
+      Scalar condition,
+      List<Access> filters,
+      Access fallback,
+      List<Scalar> fallbackConditions)
+      implements Access {
+    /// Returns the fallback's source. The executor has an operator for this access.
+    @Override
+    public RowSource source(Table table) {
+      return fallback.source(table);
+    }
+
+    @Override
+    public List<Scalar> operands() {
+      List<Scalar> all = new Combined(filters, fallback).operands();
+      all.addAll(ranking.operands());
+      all.addAll(List.of(ranking.value(), ranking.bound(), ranking.implied(), condition));
+      return all;
+    }
+  }
+
+  /// An order that a derived index can yield.
+  ///
+  /// @param operands the query, its options and the wanted tenants
+  /// @param value the expression of the order's column
+  /// @param distance what an inexact index orders by, rising
+  /// @param mayBeNull whether a wanted row can have a null value
+  /// @param bound a condition that all later hits fail once one has failed it
+  /// @param implied a condition that the hits satisfy and no other rows do, or [Scalars#TRUE]
   record Ranking(
       Index index,
-      Scalar query,
-      Scalar count,
-      Scalar offset,
-      boolean keepsTies,
-      Scalar condition) {}
+      List<Scalar> operands,
+      Scalar value,
+      Scalar distance,
+      SortKey order,
+      boolean mayBeNull,
+      Scalar bound,
+      Scalar implied) {}
 
   /// An inclusive bound on a column that has a zone map.
   record Zone(Var column, boolean upper, Scalar value) {

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Renders plans and expressions for `EXPLAIN`.
@@ -106,6 +107,7 @@ public final class PlanText {
       case Rel.WorkScan r -> "Work Table Scan on " + r.iteration();
       case Rel.Filter r -> "Filter " + list(r.conditions(), " AND ");
       case Rel.Lock _ -> "Lock rows";
+      case Rel.FirstOfGroups r -> "Earliest of each " + list(r.keys(), ", ");
       case Rel.BestOfGroups r -> "First of each " + list(r.keys(), ", ");
       case Rel.TopOfGroups r ->
           "Top " + of(r.count()) + (r.keys().isEmpty() ? "" : " of each " + list(r.keys(), ", "));
@@ -172,7 +174,14 @@ public final class PlanText {
       case Access.Newest _ -> "Latest Scan" + table;
       case Access.Firsts a ->
           "Skip Scan" + table + " using " + a.range().index().name() + bounds(a.range());
-      case Access.Combined a -> "Index Search" + table + combined(a);
+      case Access.Combined a -> "Index Search" + table + using(a.filters());
+      case Access.Ranked a ->
+          "Index Search"
+              + table
+              + using(a.filters())
+              + " ranked by "
+              + a.ranking().index().name()
+              + tests(a);
       case Access.Terms a ->
           "Index Search"
               + table
@@ -195,9 +204,17 @@ public final class PlanText {
     };
   }
 
-  private static String combined(Access.Combined access) {
+  private static String tests(Access.Ranked access) {
+    List<Scalar> tests =
+        Stream.of(access.ranking().implied(), access.ranking().bound(), access.condition())
+            .filter(each -> each != Scalars.TRUE)
+            .toList();
+    return tests.isEmpty() ? "" : " where " + list(tests, " AND ");
+  }
+
+  private static String using(List<Access> filters) {
     StringJoiner names = new StringJoiner(", ", " using ", "").setEmptyValue("");
-    for (Access filter : access.filters()) {
+    for (Access filter : filters) {
       names.add(
           switch (filter) {
             case Access.Range range -> range.index().name();
@@ -205,8 +222,7 @@ public final class PlanText {
             default -> ((Access.Search) filter).index().name();
           });
     }
-    return names
-        + (access.ranking() == null ? "" : " ranked by " + access.ranking().index().name());
+    return names.toString();
   }
 
   private static List<String> zoneMaps(List<Access.Zone> zones) {

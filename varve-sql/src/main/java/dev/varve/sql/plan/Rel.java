@@ -28,7 +28,12 @@ public sealed interface Rel {
   }
 
   /// Reads a table. The columns are the table's, followed by the row key.
-  record Scan(Table table, String alias, List<Var> columns, Access access) implements Rel {}
+  record Scan(Table table, String alias, List<Var> columns, Access access) implements Rel {
+    /// Returns a scan of the same columns that finds its rows in another way.
+    public Scan through(Access other) {
+      return new Scan(table, alias, columns, other);
+    }
+  }
 
   /// Rows of expressions.
   record Rows(List<Var> columns, List<List<Scalar>> rows) implements Rel {}
@@ -199,6 +204,9 @@ public sealed interface Rel {
 
   /// Drops rows that do not come first in their group. It keeps some of them if memory runs out.
   record BestOfGroups(Rel input, List<Var> keys, List<SortKey> order) implements Unary {}
+
+  /// Keeps the first row of each group, in the order of its input.
+  record FirstOfGroups(Rel input, List<Var> keys) implements Unary {}
 
   /// Drops some of the rows that `count` others of their group precede.
   record TopOfGroups(Rel input, List<Var> keys, SortKey order, Scalar count) implements Unary {}

@@ -2,6 +2,7 @@ package dev.varve.sql.plan;
 
 import dev.varve.sql.function.BoundFunction;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,26 @@ public sealed interface Scalar
   }
 
   /// A fixed value.
-  record Constant(@Nullable Object value, SqlType type) implements Scalar {}
+  record Constant(@Nullable Object value, SqlType type) implements Scalar {
+    /// A query often repeats a vector, and the planner must see that its distances are the same.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Constant constant
+          && type.equals(constant.type)
+          && (value instanceof float[] vector && constant.value instanceof float[] second
+              ? Arrays.equals(vector, second)
+              : Objects.equals(value, constant.value));
+    }
+
+    @Override
+    public int hashCode() {
+      return 31
+              * (value instanceof float[] vector
+                  ? Arrays.hashCode(vector)
+                  : Objects.hashCode(value))
+          + type.hashCode();
+    }
+  }
 
   /// A parameter of the statement.
   record Parameter(int index, SqlType type) implements Scalar {}
@@ -40,6 +60,15 @@ public sealed interface Scalar
   record Call(String name, BoundFunction function, List<Scalar> args) implements Scalar {
     /// The function to which `MATCH` is bound where a condition is expected.
     public static final String MATCHES = "<match>";
+
+    /// The function to which `MATCH` is bound elsewhere.
+    public static final String SCORE = "match";
+
+    /// The function to which `HIGHLIGHT` is bound.
+    public static final String HIGHLIGHT = "<highlight>";
+
+    /// The function that gives `MATCH` the strings in a JSON value.
+    public static final String JSON_STRINGS = "<strings>";
 
     @Override
     public SqlType type() {

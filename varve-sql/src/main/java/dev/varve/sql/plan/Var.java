@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.type.SqlType;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A column in a plan, compared by identity. An operator reads it from its input or, if the input
@@ -20,6 +21,8 @@ public final class Var implements Scalar {
   private boolean implicit;
   private boolean assigned;
   private boolean nanoseconds;
+  private @Nullable ScanOrigin origin;
+  private List<Scalar> sources = List.of();
 
   /// Creates a computed column.
   public Var(String name, SqlType type) {
@@ -126,6 +129,34 @@ public final class Var implements Scalar {
   /// Sets [#isNanoseconds] for a computed column.
   public void markNanoseconds(boolean value) {
     nanoseconds = value;
+  }
+
+  /// Returns the scan of a stored column that the binder has created.
+  public @Nullable ScanOrigin origin() {
+    return origin;
+  }
+
+  void setOrigin(ScanOrigin value) {
+    origin = value;
+  }
+
+  /// Returns the expressions from which a computed column takes its text.
+  public List<Scalar> sources() {
+    return sources;
+  }
+
+  /// Adds to the [#sources], if the column can hold text.
+  public void takesFrom(List<? extends Scalar> values) {
+    if (table == null && type.layout() == SqlType.Layout.OBJECT) {
+      sources = Rels.concat(sources, values);
+    }
+  }
+
+  /// Notes that each column takes its values from the source in the same place.
+  public static void takeFrom(List<Var> columns, List<Var> sources) {
+    for (int i = 0; i < columns.size(); i++) {
+      columns.get(i).takesFrom(List.of(sources.get(i)));
+    }
   }
 
   /// Forgets the mentions so far.

@@ -10,6 +10,7 @@ import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.DdlExecutor;
 import dev.varve.sql.ddl.OnlineIndexes;
 import dev.varve.sql.ddl.Privileges;
+import dev.varve.sql.ddl.VacuumFull;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.CatalogNames;
@@ -453,6 +454,10 @@ public final class Session implements AutoCloseable {
         && !transactions.implicit) {
       throw new SqlException(
           SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
+    }
+    if (statement instanceof Ddl.Analyze vacuum && vacuum.full() && alone && !readOnly()) {
+      new VacuumFull(store, functions, interrupts).run(vacuum);
+      return FixedResult.count(0);
     }
     if (statement instanceof Ddl ddl
         && alone

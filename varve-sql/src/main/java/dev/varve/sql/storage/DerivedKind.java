@@ -11,15 +11,17 @@ import org.jspecify.annotations.Nullable;
 /// index.
 ///
 /// A commit only records which rows changed. The index applies those changes later, and until then
-/// its queries read the rows. Its predicates have the form `function(columns..., operands..., index
-/// name)` and are exact.
+/// its queries read the rows. Its predicates are exact.
 public interface DerivedKind extends IndexKind {
   /// Returns the index's runtime state. Must not block.
   DerivedIndex open(Table table, Index index, DerivedStorage storage);
 
-  /// Returns whether [DerivedIndex.Reader#best] follows this order of `function(columns...,
+  /// Returns whether [DerivedIndex.Reader#rank] follows this order of `function(columns...,
   /// query)`.
   boolean ranks(Index index, String function, boolean descending);
+
+  /// Returns the bytes of an index's stored data.
+  long storedBytes(DerivedView view);
 
   /// Returns whether an index may be partial or have expressions.
   default boolean acceptsComputed() {
@@ -28,6 +30,11 @@ public interface DerivedKind extends IndexKind {
 
   /// Throws `SqlException` if [#open] would fail, as it does when a plugin is missing.
   default void requireAvailable(Index index) {}
+
+  /// Throws `SqlException` unless this kind has an analyzer of that name.
+  default void requireAnalyzer(String name) {
+    throw new UnsupportedOperationException("a " + name() + " index has no analyzers");
+  }
 
   /// Throws `SqlException` if the values cannot be indexed. Runs before the commit.
   default void check(Index index, @Nullable Object[] values) {}

@@ -87,13 +87,14 @@ public final class DerivedView {
     return changes;
   }
 
-  /// Returns a row's indexed values. They are all null if the index lacks the row.
-  public @Nullable Object[] values(byte[] indexKey) {
+  /// Returns a row's indexed values. Returns null if the row is deleted, or left out of a partial
+  /// index.
+  public @Nullable Object @Nullable [] values(byte[] indexKey) {
     byte[] rowKey = tableKey(indexKey);
     context.checkCancelled();
     byte[] stored = context.read(table.space(), rowKey);
     if (stored == null) {
-      return new Object[index.columns().size()];
+      return null;
     }
     Object[] row = new Object[columns.length];
     RowCodec.decode(table, new ByteSlice().wrap(stored), rowKey, columns, row, 0);
@@ -102,11 +103,11 @@ public final class DerivedView {
   }
 
   /// Returns the indexed values of the current row of a [#scan].
-  public @Nullable Object[] values(RowCursor rows) {
+  public @Nullable Object @Nullable [] values(RowCursor rows) {
     return indexed(rows.row());
   }
 
-  private @Nullable Object[] indexed(@Nullable Object[] row) {
+  private @Nullable Object @Nullable [] indexed(@Nullable Object[] row) {
     if (!index.isComputed()) {
       return row;
     }
@@ -115,7 +116,7 @@ public final class DerivedView {
           new IndexKeys(
               table, index, context.transaction.store.compiler(context.schema().homeOf(table)));
     }
-    return computed.valuesOrNulls(context, row);
+    return computed.valuesIfIncluded(context, row);
   }
 
   /// Returns the key by which the index knows the current row of a [#scan].

@@ -148,6 +148,12 @@ public final class IndexKeys {
     return source == null ? new Object[positions.size()] : Keys.pick(source, positions);
   }
 
+  /// Returns the parts of a row's key, or null if the index leaves the row out.
+  @Nullable Object @Nullable [] valuesIfIncluded(StatementContext context, @Nullable Object[] row) {
+    @Nullable Object[] source = source(context, row);
+    return source == null ? null : Keys.pick(source, positions);
+  }
+
   private boolean mustDiffer(@Nullable Object[] source) {
     return index.unique() && (index.shape().nullsNotDistinct() || !Keys.hasNull(source, positions));
   }

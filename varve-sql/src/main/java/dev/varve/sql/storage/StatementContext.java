@@ -887,6 +887,22 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return found == null ? scan(table, columns) : fetch(table, found, columns);
   }
 
+  /// A derived index knows its size. An engine goes by the number of keys, and such an index has
+  /// few.
+  @Override
+  public long estimateBytes(Table table, Space space) {
+    for (Index index : table.indexes()) {
+      DerivedKind kind = derivedKind(index.kind());
+      if (index.space().equals(space)
+          && table.distribution() == null
+          && !table.isPartitioned()
+          && kind != null) {
+        return kind.storedBytes(new DerivedView(this, table, index));
+      }
+    }
+    return estimateBytesOfAllShards(space);
+  }
+
   /// Returns the registered kind of this name if it is a derived one, or null.
   public @Nullable DerivedKind derivedKind(String name) {
     return transaction.store.derivedKind(name);

@@ -113,14 +113,13 @@ final class AlterTableParser {
     }
     if (in.accept("reset")) {
       Map<String, String> options = new LinkedHashMap<>(tables.optionList());
-      options.replaceAll(
-          (name, _) ->
-              switch (name) {
-                case "engine" -> "default";
-                case "distribute_by" -> "";
-                case "replicated" -> "false";
-                default -> "none";
-              });
+      options.replaceAll((name, _) ->
+          switch (name) {
+            case "engine" -> "default";
+            case "distribute_by" -> "";
+            case "replicated" -> "false";
+            default -> "none";
+          });
       return new Ddl.SetOptions(options);
     }
     if (in.at("of") || in.accept("not", "of")) {
@@ -221,7 +220,7 @@ final class AlterTableParser {
   }
 
   private static boolean isColumnOption(String name) {
-    return List.of("field", "kind", "deduplicate").contains(name)
+    return List.of("analyzer", "field", "kind", "deduplicate").contains(name)
         || name.matches("channel_[0-9a-f]{16}");
   }
 
@@ -233,7 +232,8 @@ final class AlterTableParser {
     if (!options.keySet().stream().allMatch(AlterTableParser::isColumnOption)) {
       throw in.error(
           SqlState.INVALID_PARAMETER_VALUE,
-          "a column's options are n_distinct, and in a time series field, kind and deduplicate");
+          "a column's options are n_distinct, analyzer, and in a time series field, kind and"
+              + " deduplicate");
     }
     return options.isEmpty()
         ? new Ddl.Hint(column, null)

@@ -65,6 +65,7 @@ final class CallParser {
               : ordinary(name, at);
       case "trim" -> closed(trim(at));
       case "match" -> closed(match(at));
+      case "highlight" -> highlight(at);
       case "row" ->
           closed(
               new Expr.Operation("row", in.at(")") ? List.of() : in.list(exprs::expression), at));
@@ -211,11 +212,17 @@ final class CallParser {
 
   private Expr match(int at) {
     List<Expr> arguments = in.list(exprs::expression);
-    if (in.accept(")", "against")) {
-      in.expect("(");
-      arguments.add(exprs.expression());
-    }
-    return new Expr.Call("match", arguments, at);
+    return in.accept(")", "against")
+        ? Against.parse(in, exprs, Against.MATCH, arguments, at)
+        : new Expr.Call("match", arguments, at);
+  }
+
+  /// Without `AGAINST`, the name is that of a user's function.
+  private Expr highlight(int at) {
+    Expr plain = ordinary("highlight", at);
+    return plain instanceof Expr.Call call && in.peek(1).is("(") && in.accept("against")
+        ? closed(Against.parse(in, exprs, Against.HIGHLIGHT, call.arguments(), at))
+        : plain;
   }
 
   /// Parses an argument, which may be `name => value` or `VARIADIC array`.

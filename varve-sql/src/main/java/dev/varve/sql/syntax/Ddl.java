@@ -266,7 +266,9 @@ public sealed interface Ddl extends Statement {
   /// `ANALYZE` or `VACUUM`, with the listed columns of each table. No table stands for all.
   ///
   /// @param samples false for `VACUUM` without `ANALYZE`
-  record Analyze(String tag, Map<Name, List<Name>> tables, boolean samples) implements Ddl {}
+  /// @param full whether it is `VACUUM FULL`
+  record Analyze(String tag, Map<Name, List<Name>> tables, boolean samples, boolean full)
+      implements Ddl {}
 
   /// `ALTER`. An index or a view takes only [RenameTo], [SetOptions] and [Hint].
   record Alter(ObjectKind kind, Name name, boolean ifExists, boolean only, List<Change> changes)

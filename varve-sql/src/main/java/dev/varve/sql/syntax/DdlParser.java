@@ -51,14 +51,18 @@ final class DdlParser {
     return in.at("vacuum") || in.at("analyze") || in.at("analyse") ? analyze() : null;
   }
 
-  /// The options other than `ANALYZE` only steer PostgreSQL's own maintenance.
+  /// The options other than `ANALYZE` and `FULL` only steer PostgreSQL's own maintenance.
   private Ddl analyze() {
     String tag = in.next().is("vacuum") ? "VACUUM" : "ANALYZE";
     boolean samples = tag.equals("ANALYZE");
+    boolean full;
     if (in.at("(")) {
-      samples |= in.parenthesized(this::maintenanceOption).contains(true);
+      List<String> options = in.parenthesized(this::maintenanceOption);
+      samples |= options.contains("analyze");
+      full = options.contains("full");
     } else {
-      List.of("full", "freeze", "verbose").forEach(in::accept);
+      full = in.accept("full");
+      List.of("freeze", "verbose").forEach(in::accept);
       samples |= in.acceptAny("analyze", "analyse");
     }
     Map<Name, List<Name>> targets = new LinkedHashMap<>();
@@ -66,17 +70,17 @@ final class DdlParser {
       var _ = tables.only();
       targets.put(tables.relation(), in.optionalNames());
     }
-    return new Ddl.Analyze(tag, targets, samples);
+    return new Ddl.Analyze(tag, targets, samples, full && tag.equals("VACUUM"));
   }
 
-  /// Returns whether the option turns `ANALYZE` on.
-  private boolean maintenanceOption() {
+  /// Returns the name of an option, or an empty text if it is turned off.
+  private String maintenanceOption() {
     if (!MAINTENANCE_OPTIONS.contains(in.peek().text())) {
       throw in.expected("an option of VACUUM or ANALYZE");
     }
-    boolean analyzes = in.next().is("analyze");
+    String name = in.next().text();
     String value = in.at(",") || in.at(")") ? "" : in.optionValue();
-    return analyzes && !value.matches("(?i)false|off|0");
+    return value.matches("(?i)false|off|0") ? "" : name;
   }
 
   /// Parses what follows `CREATE`.

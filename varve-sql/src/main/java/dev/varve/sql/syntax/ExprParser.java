@@ -118,7 +118,8 @@ final class ExprParser {
       case "and" -> AND;
       case "is", "isnull", "notnull" -> IS;
       case "=", "<>", "<", "<=", ">", ">=" -> COMPARISON;
-      case "between", "in", "like", "ilike" -> PREDICATE;
+      case "between", "like", "ilike" -> PREDICATE;
+      case "in" -> Against.isMode(in, ahead) ? 0 : PREDICATE;
       case "similar" -> in.peek(ahead + 1).is("to") ? PREDICATE : 0;
       case "not" -> ahead == 0 && precedence(1) == PREDICATE ? PREDICATE : 0;
 

@@ -69,6 +69,8 @@ public enum Shortcut {
   ORDERED_GROUPING,
   /// A window of which only the first rows are read takes its order from an index.
   ORDERED_WINDOW,
+  /// A limit or a cursor takes its order from a text or vector index, which can miss neighbours.
+  RANKED_SCAN,
   /// A sort below a limit drops rows early.
   TOP_ROWS,
   /// A scan decodes some columns, and a grouping computes averages, only for the rows that pass.

@@ -213,7 +213,8 @@ public record Shape(
         .filter(
             index -> table.series() == null || !index.columns().equals(List.of(table.timeColumn())))
         .limit(INDEXES_MAX)
-        .map(index -> lookup(withoutExtensions(table, index)))
+        .map(index ->
+            lookup(withoutExtensions(table, index).asDeclared(), index.declaredOptions(table)))
         .toList();
   }
 
@@ -230,7 +231,7 @@ public record Shape(
         : index;
   }
 
-  private static Lookup lookup(Index index) {
+  private static Lookup lookup(Index index, Map<String, String> options) {
     Map<Integer, String> classes = index.shape().classes();
     return new Lookup(
         index.name(),
@@ -240,7 +241,7 @@ public record Shape(
                 new Part(
                     index.columns().get(i), index.descending().get(i), classes.getOrDefault(i, "")))
             .toList(),
-        new TreeMap<>(index.options())
+        new TreeMap<>(options)
             .entrySet().stream().map(each -> new Option(each.getKey(), each.getValue())).toList());
   }
 

@@ -34,6 +34,7 @@ final class Minimums {
       case Rel.Sort _,
           Rel.Window _,
           Rel.BestOfGroups _,
+          Rel.FirstOfGroups _,
           Rel.TopOfGroups _,
           Rel.HashLookup _,
           Rel.CommonScan _ ->

@@ -183,6 +183,10 @@ public final class OperatorBuilder {
               new Node(
                   new CombinedScan(environment, this, r, among(r.columns(), needed)),
                   among(r.columns(), needed));
+          case Rel.Scan r when r.access() instanceof Access.Ranked -> {
+            List<Var> layout = among(r.columns(), needed);
+            yield new Node(new RankedScan(environment, this, r, layout), layout);
+          }
           case Rel.Scan r when r.access() instanceof Access.Firsts a -> {
             List<Var> key = a.range().index().columns().stream().map(r.columns()::get).toList();
             List<Var> layout = among(r.columns(), plus(plus(needed, key), a.operands()));
@@ -227,6 +231,11 @@ public final class OperatorBuilder {
           case Rel.Limit r -> limit(r, needed);
           case Rel.Window r -> window(r, needed);
           case Rel.GapFill r -> gapFill(r, needed);
+          case Rel.FirstOfGroups r -> {
+            Node input = leading(r.input(), r.keys(), needed);
+            yield new Node(
+                new FirstOfGroups(workspace, input.operator, r.keys().size()), input.layout);
+          }
           case Rel.BestOfGroups r -> {
             Node input = leading(r.input(), r.keys(), plus(needed, SortKey.columns(r.order())));
             yield new Node(

@@ -68,13 +68,14 @@ final class SizeFunctions {
     }
     Table table = relation.table();
     Index index = relation.index();
+    if (table == null) {
+      return 0L;
+    }
     Stream<Space> spaces =
-        table == null
-            ? Stream.of()
-            : index != null
-                ? Stream.of(index.space()).filter(space -> own && !space.equals(table.space()))
-                : table.spaces().stream().filter(s -> s.equals(table.space()) ? own : indexes);
-    return spaces.mapToLong(a.context()::estimateBytesOfAllShards).sum();
+        index != null
+            ? Stream.of(index.space()).filter(space -> own && !space.equals(table.space()))
+            : table.spaces().stream().filter(s -> s.equals(table.space()) ? own : indexes);
+    return spaces.mapToLong(space -> a.context().estimateBytes(table, space)).sum();
   }
 
   /// Only the main fork has contents.
@@ -97,11 +98,10 @@ final class SizeFunctions {
     }
     Schema all = a.context().schema().forStoredText();
     return DatabaseSettings.all(all.catalog()).stream()
-        .filter(
-            each ->
-                !catalog.equals("pg_database")
-                    || a.get(0).equals(each.name())
-                    || a.get(0).equals(Oids.of(each)))
+        .filter(each ->
+            !catalog.equals("pg_database")
+                || a.get(0).equals(each.name())
+                || a.get(0).equals(Oids.of(each)))
         .flatMap(each -> new Schema(all.catalog(), all.path().in(each.id())).entries().stream())
         .flatMap(entry -> entry.definition().spaces().stream())
         .mapToLong(a.context()::estimateBytesOfAllShards)

@@ -73,6 +73,7 @@ public final class Binder {
   final Strictness strict;
   @Nullable BiConsumer<Expr, Scalar> observer;
   final RowPolicies policies;
+  final Scores scores = new Scores(this);
   final RowLocking locking;
   final Resolver resolver = new Resolver(this);
   final SetInlining inlining = new SetInlining(this);
@@ -315,7 +316,7 @@ public final class Binder {
           default -> bindQuery((Query) statement);
         };
     columnUses.settle(view);
-    policies.requireNoScores();
+    scores.check();
     for (Use use : locking.locked) {
       Write need = new Write(use.relation(), Privilege.UPDATE, use.through());
       writes.add(need);

@@ -12,7 +12,6 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
-import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
 import dev.varve.sql.plan.typing.Coercion;
 import dev.varve.sql.plan.typing.IntegerOperands;
@@ -542,21 +541,7 @@ final class ExprBinder {
       return new NearestCalls(binder).bind(name, args);
     }
     if (SearchCalls.handles(name)) {
-      if (name.equals("knn_search") && !args.isEmpty()) {
-        binder.readsTableOf(args.getFirst());
-        if (args.getFirst() instanceof Var column && column.table() != null) {
-          binder.policies.requireAllRows(
-              column.table().id(),
-              binder.view,
-              "KNN_SEARCH",
-              "use ORDER BY column <-> vector LIMIT count");
-        }
-      }
-      Scalar search = function(SearchCalls.rewrite(binder, name, args), args);
-      if (!name.equals("knn_search")) {
-        binder.policies.scored(search);
-      }
-      return search;
+      return new SearchCalls(binder, this).bind(name, args);
     }
     if (!args.isEmpty()
         && (name.equals("coalesce") || name.equals("ifnull") || name.equals("nvl"))) {

@@ -51,6 +51,7 @@ record FunctionsBinder(Binder binder, Scope scope) {
     }
     Rel.Functions plan =
         new Rel.Functions(calls, from.ordinality() ? new Var("ordinality", SqlType.BIGINT) : null);
+    calls.forEach(call -> call.columns().forEach(column -> column.takesFrom(List.of(call.call()))));
     List<Var> columns = plan.columns();
     Binder.checkWidth(columns.size(), first.position());
     Relation rows =

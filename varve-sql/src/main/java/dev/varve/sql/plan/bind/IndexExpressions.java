@@ -33,6 +33,14 @@ public record IndexExpressions(List<Scalar> key, Scalar predicate) {
         key, predicate == null ? Scalars.TRUE : bind(predicate, scan, schema, functions));
   }
 
+  /// Returns whether the key of a text index consists of these values, in any order.
+  public boolean searches(Index index, List<Scalar> values) {
+    List<Scalar> searched = key.subList(0, index.searchedParts());
+    return searched.size() == values.size()
+        && searched.containsAll(values)
+        && values.containsAll(searched);
+  }
+
   /// Binds one stored expression.
   public static Scalar bind(String sql, Rel.Scan scan, Schema schema, FunctionRegistry functions) {
     List<Var> named = new ArrayList<>();

@@ -217,6 +217,8 @@ final class QueryBinder {
     }
     NanosecondTimes.inherit(columns, first.columns());
     NanosecondTimes.inherit(columns, second.columns());
+    Var.takeFrom(columns, first.columns());
+    Var.takeFrom(columns, second.columns());
     Rel.Branch left = converted(first, types).branch();
     Rel.Branch right = converted(second, types).branch();
     if (operation.kind() != Query.SetKind.UNION) {

@@ -19,6 +19,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.ScanOrigin;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
@@ -126,7 +127,8 @@ record RelationBinder(Binder binder) {
       names.add(column.name());
     }
     List<Var> all = Rels.concat(columns, List.of(new Var(table, alias, Table.ROW_KEY)));
-    return new Relation(new Rel.Scan(table, alias, all, new Access.Full()), columns, names);
+    return new Relation(
+        ScanOrigin.attach(new Rel.Scan(table, alias, all, new Access.Full())), columns, names);
   }
 
   /// Shows a view's query the columns that it was created with. One that has been dropped since was
@@ -166,6 +168,9 @@ record RelationBinder(Binder binder) {
         }
       }
       Rel plan = guarded(entry, view, enclosing, rows.plan());
+      if (plan != rows.plan()) {
+        ScanOrigin.hideOthers(plan, rows.columns());
+      }
       binder.expanded.add(Map.entry(view.id(), plan));
       return new Relation(plan, rows.columns().subList(0, names.size()), names);
     } catch (SqlException e) {
@@ -236,6 +241,7 @@ record RelationBinder(Binder binder) {
           && Casts.canCast(column.type(), stored)) {
         values.add(Scalars.cast(column, stored));
         converted.add(new Var(column.toString(), stored));
+        converted.getLast().takesFrom(List.of(column));
         columns.set(i, converted.getLast());
       }
     }

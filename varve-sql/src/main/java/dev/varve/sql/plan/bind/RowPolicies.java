@@ -25,11 +25,8 @@ import dev.varve.sql.syntax.Query;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Applies row-level security to the tables of one statement.
@@ -57,7 +54,6 @@ final class RowPolicies {
   private final Binder binder;
   private final List<Restricted> restricted = new ArrayList<>(0);
   private final List<Open> open = new ArrayList<>(0);
-  private final List<Scalar> scores = new ArrayList<>(0);
 
   /// Null if the plan is not going to run.
   @Nullable StatementContext context;
@@ -282,7 +278,7 @@ final class RowPolicies {
       return List.of(new Term(null, Scalars.FALSE));
     }
     terms.addFirst(new Term(null, Scalars.join(Op.OR, permissive)));
-    return terms;
+    return List.copyOf(terms);
   }
 
   /// Binds a condition. It sees no variables of a routine, and needs no privileges on its table's
@@ -334,38 +330,15 @@ final class RowPolicies {
     }
   }
 
-  /// Notes the score of a `MATCH`, which uses the word frequencies of all rows in its index.
-  void scored(Scalar call) {
-    if (scoredTable(call) != null) {
-      scores.add(call);
+  /// Rejects a feature that depends on all rows that are equal in some columns of a scan, if the
+  /// policies may hide only some of those rows.
+  void requireWholeGroups(Rel.Scan scan, List<Var> columns, String feature, String remedy) {
+    Restricted use = find(scan);
+    if (use != null
+        && (!columns.containsAll(Scalars.columns(use.conditions))
+            || use.conditions.stream().anyMatch(Scalars::isVolatile))) {
+      throw unsupported(feature, scan.table().name(), remedy);
     }
-  }
-
-  /// Notes that an expression is only a condition, so that it has no score.
-  void tested(Scalar value) {
-    scores.removeIf(score -> score == value);
-  }
-
-  /// Throws if the statement reads a score that hidden rows affect.
-  void requireNoScores() {
-    if (!scores.isEmpty()) {
-      throw unsupported(
-          "the score of MATCH",
-          requireNonNull(scoredTable(scores.getFirst())),
-          "use MATCH as a condition, and ts_rank for the order");
-    }
-  }
-
-  private @Nullable String scoredTable(Scalar call) {
-    Set<Var> read = Scalars.columns(call.args());
-    return call.args().getLast() instanceof Scalar.Constant(String index, SqlType _)
-            && index.isEmpty()
-        ? null
-        : restricted.stream()
-            .filter(use -> !Collections.disjoint(read, use.scan.columns()))
-            .map(use -> use.table.name())
-            .findAny()
-            .orElse(null);
   }
 
   private static SqlException unsupported(String feature, String table, String remedy) {

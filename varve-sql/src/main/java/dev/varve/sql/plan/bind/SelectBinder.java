@@ -6,6 +6,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.ScanOrigin;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.GroupingSets;
@@ -103,6 +104,9 @@ final class SelectBinder {
       plan = new Rel.Aggregate(plan, columns.stream().distinct().toList(), List.of());
     } else if (!distinctEntries.isEmpty()) {
       plan = Windows.firstOfEach(plan, distinctEntries.stream().map(columns::get).toList(), keys);
+    }
+    if (select.distinct() || !grouping.isEmpty()) {
+      ScanOrigin.keepOnly(columns);
     }
     return new Relation(
         late.over(keys.isEmpty() ? plan : new Rel.Sort(plan, keys)),

@@ -102,6 +102,7 @@ final class SetCallBinder {
     checkForm(function);
     Var result = new Var(name + "(" + (star ? "*" : PlanText.list(args, ", ")) + ")", bound.type());
     result.markNanoseconds(own == null && NanosecondTimes.returnsTime(name, args));
+    result.takesFrom(args);
     if (function.method() == Intrinsic.COUNT && args.size() == 2) {
       // regr_count counts the complete pairs.
       Scalar second = args.removeLast();

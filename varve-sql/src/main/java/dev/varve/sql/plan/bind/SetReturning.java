@@ -45,6 +45,7 @@ final class SetReturning {
     Var column = Scalars.isVolatile(value) ? null : sets.known.get(value);
     if (column == null) {
       column = new Var(PlanText.label(value), typeOf(function, value));
+      column.takesFrom(List.of(value));
       sets.known.put(value, column);
       sets.pending.put(column, value);
     }
@@ -119,12 +120,11 @@ final class SetReturning {
     Rel plan = input;
     while (!Collections.disjoint(wanted, pending.keySet())) {
       List<TableCall> level = new ArrayList<>();
-      pending.forEach(
-          (column, call) -> {
-            if (wanted.contains(column) && !Scalars.reads(call, pending.keySet())) {
-              level.add(asValues(call, column));
-            }
-          });
+      pending.forEach((column, call) -> {
+        if (wanted.contains(column) && !Scalars.reads(call, pending.keySet())) {
+          level.add(asValues(call, column));
+        }
+      });
       level.forEach(call -> pending.remove(call.columns().getFirst()));
       plan = new Rel.LoopJoin(JoinType.INNER, plan, new Rel.Functions(level, null));
     }

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
+import dev.varve.sql.plan.ScanOrigin;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.compose.Relation;
@@ -169,6 +170,8 @@ final class WithBinder {
       binder.uses.addAll(uses);
       Rel.CommonScan scan = definition.reference();
       NanosecondTimes.inherit(scan.columns(), definition.query().columns());
+      Var.takeFrom(scan.columns(), definition.query().columns());
+      ScanOrigin.keepOnly(scan.columns());
       return new Relation(scan, scan.columns(), named.names());
     };
   }
@@ -223,6 +226,8 @@ final class WithBinder {
         Relation next = traversal.extend(queries.converted(step, types), true);
         List<Var> columns =
             QueryBinder.fresh(first.names(), first.columns().stream().map(Var::type).toList());
+        Var.takeFrom(columns, first.columns());
+        Var.takeFrom(columns, next.columns());
         return new Relation(
             new Rel.Recursive(first.branch(), next.branch(), iteration, !union.all(), columns),
             columns,

@@ -34,6 +34,7 @@ public final class Projection {
     if (column == null || Scalars.isVolatile(value)) {
       column = new Var(PlanText.label(value), value.type());
       column.markNanoseconds(NanosecondTimes.isTime(value));
+      column.takesFrom(List.of(value));
       if (Effect.of(value) == Effect.CHANGES) {
         known.keySet().removeIf(earlier -> Effect.of(earlier) == Effect.OBSERVES);
       }

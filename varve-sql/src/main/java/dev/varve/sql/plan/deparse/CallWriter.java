@@ -62,7 +62,8 @@ record CallWriter(ExprWriter exprs) {
       return new Term(word.toUpperCase(Locale.ROOT), type, Form.CLOSED);
     }
     if (Parser.expand(call) != null
-        || name.matches("JSON(_[A-Z]+)?|XML[A-Z_]+|IS_JSON|ARRAY|OBJECT|match|if")) {
+        || name.matches(
+            "JSON(_[A-Z]+)?|XML[A-Z_]+|IS_JSON|ARRAY|OBJECT|match|MATCH|HIGHLIGHT|if")) {
       throw new Unwritable();
     }
     if (call.arguments().size() == 1

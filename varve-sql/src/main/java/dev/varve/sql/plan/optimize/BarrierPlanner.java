@@ -7,9 +7,12 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Subquery;
+import dev.varve.sql.plan.TextOptions;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.json.JsonbType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 
@@ -69,6 +72,9 @@ final class BarrierPlanner {
   ///
   /// @param required false within `AND`, `OR` or `NOT`, where another term may guard an operand
   private boolean isLeakproof(Scalar condition, boolean required, List<Scalar> operands) {
+    if (required && (isPlainMatch(condition, operands) || isThreshold(condition, operands))) {
+      return true;
+    }
     if (!(condition instanceof Scalar.Apply apply)) {
       return isPlain(condition);
     }
@@ -90,6 +96,54 @@ final class BarrierPlanner {
       }
       default -> false;
     };
+  }
+
+  /// A built-in analyzer fails on no text, and a bad query fails on any.
+  private boolean isPlainMatch(Scalar condition, List<Scalar> operands) {
+    TextOptions options = TextOptions.of(condition);
+    if (options == null
+        || options.usesPlugin()
+        || !TextOptions.searched(condition).stream().allMatch(BarrierPlanner::isPlainText)) {
+      return false;
+    }
+    int texts = TextOptions.texts(condition);
+    List<Scalar> args = new ArrayList<>(condition.args());
+    Scalar.Call call = (Scalar.Call) condition;
+    Collections.fill(args.subList(0, texts), EMPTY_TEXT);
+    operands.add(new Scalar.Call(call.name(), call.function(), args));
+    return !Scalars.reads(args.get(texts), columns) && isRepeatable(args.get(texts));
+  }
+
+  /// Returns whether a value is a column, or a field of a `jsonb` column.
+  private static boolean isPlainText(Scalar value) {
+    return value instanceof Var
+        || (value instanceof Scalar.Call call
+            && List.of("->", "->>").contains(call.name())
+            && call.function().routine() == 0
+            && call.arg(0).type().isSame(JsonbType.JSONB)
+            && isPlainText(call.arg(0))
+            && call.arg(1) instanceof Scalar.Constant);
+  }
+
+  /// A distance from an indexed vector fails only if the other has the wrong dimensions.
+  /// Subtracting it from a constant cannot overflow.
+  private boolean isThreshold(Scalar condition, List<Scalar> operands) {
+    RankOrder order = RankOrder.bounded(condition, List.copyOf(columns));
+    int side = order == null ? -1 : order.indexedSide();
+    if (order == null || side < 0 || !order.call().name().matches("<.>|[a-z0-9]+_distance")) {
+      return false;
+    }
+    int measured = Scalars.reads(condition.arg(0), columns) ? 0 : 1;
+    Scalar value = condition.arg(measured);
+    Scalar query = order.call().arg(1 - side);
+    if (!(value.is(Op.SUBTRACT) ? value.arg(1) : value).equals(order.call())
+        || !query.type().isSame(order.call().arg(side).type())
+        || !isOperand(query, true, operands)
+        || Scalars.reads(query, columns)) {
+      return false;
+    }
+    operands.add(new Scalar.Apply(Op.CAST, List.of(query), order.call().arg(side).type()));
+    return isOperand(condition.arg(1 - measured), true, operands);
   }
 
   /// An equality of columns may become a hash key, and converting one to a common type can

@@ -4,6 +4,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
@@ -13,6 +14,8 @@ import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +51,36 @@ final class ComputedIndexes {
   /// Returns whether an index of the input may be in the order of computed columns. If so, notes
   /// their expressions for [#column].
   boolean mayOrder(Rel.Compute compute) {
-    if (Scalars.columns(compute.values()).stream().noneMatch(ComputedIndexes::hasComputedIndex)) {
+    if (Scalars.columns(compute.values()).stream().noneMatch(ComputedIndexes::hasComputedIndex)
+        && !SearchPlanner.mayRank(compute)) {
       return false;
     }
+    IdentityHashMap<Scalar, Scalar> fixed = new IdentityHashMap<>();
+    if (SearchPlanner.mayRank(compute)) {
+      collectFixed(compute.input(), fixed);
+    }
     for (int i = 0; i < compute.columns().size(); i++) {
-      definitions.put(compute.columns().get(i), compute.values().get(i));
+      definitions.put(compute.columns().get(i), Scalars.replace(compute.values().get(i), fixed));
     }
     return true;
+  }
+
+  /// Finds the columns with one value for all rows, such as a query's vector in a `WITH` clause.
+  private static void collectFixed(Rel rel, Map<Scalar, Scalar> fixed) {
+    if (rel instanceof Rel.CommonScan scan && scan.table().canInline()) {
+      collectFixed(scan.table().query().logical(), fixed);
+    }
+    Rels.inputs(rel).forEach(input -> collectFixed(input, fixed));
+    if (rel instanceof Rel.Compute compute) {
+      for (int i = 0; i < compute.columns().size(); i++) {
+        Scalar value = compute.values().get(i);
+        if (!compute.columns().get(i).isPadded()
+            && Scalars.columns(List.of(value)).isEmpty()
+            && !Scalars.isVolatile(value)) {
+          fixed.put(compute.columns().get(i), value);
+        }
+      }
+    }
   }
 
   private static boolean hasComputedIndex(Var column) {
@@ -67,12 +93,22 @@ final class ComputedIndexes {
     return definitions.containsKey(column);
   }
 
+  /// Returns a column's expression with those of its own columns filled in, as far as they are
+  /// noted and as a [RankOrder] needs them.
+  Scalar definition(Var column) {
+    Scalar value = definitions.getOrDefault(column, column);
+    Set<Var> read = Scalars.columns(List.of(value));
+    read.removeIf(each -> !each.type().isFloat() || !definitions.containsKey(each));
+    // Filling in several columns could double the expression at each level of nested views.
+    return read.size() == 1
+            && value.args().stream().filter(arg -> Scalars.reads(arg, read)).count() <= 1
+        ? Scalars.replace(value, Map.of(read.iterator().next(), definition(read.iterator().next())))
+        : value;
+  }
+
   /// Returns the columns from which a goal's sort columns are computed.
   Set<Var> sources(Goal goal) {
-    return Scalars.columns(
-        SortKey.columns(goal.order()).stream()
-            .map(column -> definitions.getOrDefault(column, column))
-            .toList());
+    return Scalars.columns(SortKey.columns(goal.order()).stream().map(this::definition).toList());
   }
 
   /// Returns a column that stands for an expression: the one that a goal sorts by, or a new one.

@@ -259,9 +259,12 @@ final class JoinOrder {
       Candidate first = joins.leading(leaf.plan, leaf.filters, leaf.columns, own);
       if (first != null) {
         Candidate chain =
-            own.cost(first) < goal.cost(best)
+            own.cost(first) < goal.cost(best) || SearchPlanner.isRanked(first.plan())
                 ? extend(new Part(1L << i, leaf.columns, first))
                 : null;
+        if (chain != null && SearchPlanner.isWorthRanking(estimates, chain, general, goal)) {
+          return chain;
+        }
         if (chain != null && goal.cost(chain) < goal.cost(general) / 2) {
           best = goal.cheaper(best, chain);
         }
@@ -274,10 +277,8 @@ final class JoinOrder {
   private Goal inTermsOf(Leaf leaf, Goal goal) {
     return new Goal(
         goal.order().stream()
-            .map(
-                key ->
-                    new SortKey(
-                        equalColumn(key.column(), leaf), key.descending(), key.nullsFirst()))
+            .map(key ->
+                new SortKey(equalColumn(key.column(), leaf), key.descending(), key.nullsFirst()))
             .toList(),
         goal.limit());
   }
@@ -301,10 +302,7 @@ final class JoinOrder {
         singles.stream()
             .sorted(Comparator.comparingDouble(part -> rows(chain, part, between(chain, part))))
             .toList()) {
-      Candidate joined =
-          (next.leaves & chain.leaves) == 0
-              ? loop(chain, next, between(chain, next), Double.POSITIVE_INFINITY)
-              : null;
+      Candidate joined = (next.leaves & chain.leaves) == 0 ? ordered(chain, next) : null;
       if (joined != null) {
         return extend(merge(chain, next, joined));
       }
@@ -312,13 +310,24 @@ final class JoinOrder {
     return Long.bitCount(chain.leaves) == leaves.size() ? chain.candidate : null;
   }
 
+  /// A ranked scan may also be joined to a single row, which often holds its query.
+  private @Nullable Candidate ordered(Part chain, Part next) {
+    List<Edge> on = between(chain, next);
+    return on.isEmpty()
+            && next.candidate.rows() <= 1
+            && next.candidate.cost() <= ScanPlanner.SEEK_COST
+            && !Rels.isVolatile(next.candidate.plan())
+            && SearchPlanner.isRanked(chain.candidate.plan())
+        ? joins.loop(JoinType.INNER, chain.candidate, next.candidate, chain.candidate.rows())
+        : loop(chain, next, on, Double.POSITIVE_INFINITY);
+  }
+
   private List<Edge> between(Part a, Part b) {
     return edges.stream()
-        .filter(
-            e ->
-                (e.leaves & a.leaves) != 0
-                    && (e.leaves & b.leaves) != 0
-                    && (e.leaves & ~(a.leaves | b.leaves)) == 0)
+        .filter(e ->
+            (e.leaves & a.leaves) != 0
+                && (e.leaves & b.leaves) != 0
+                && (e.leaves & ~(a.leaves | b.leaves)) == 0)
         .toList();
   }
 

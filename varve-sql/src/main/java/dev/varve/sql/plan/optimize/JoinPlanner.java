@@ -117,7 +117,10 @@ final class JoinPlanner {
             ? null
             : leading(
                 join.left(), leftFilters, leftColumns, goal.scaled(best.rows() / left.rows()));
-    return each == null || leading == null ? best : goal.cheaper(best, loops.apply(leading, each));
+    Candidate chain = each == null || leading == null ? null : loops.apply(leading, each);
+    return chain != null && SearchPlanner.isWorthRanking(estimates, chain, best, goal)
+        ? chain
+        : goal.cheaper(best, chain);
   }
 
   /// Plans the input that gives a chain of loops its order, or returns null if it cannot.
@@ -151,15 +154,14 @@ final class JoinPlanner {
   /// Returns whether a filter above a left join keeps only the rows without a match.
   private static boolean dropsMatches(List<Scalar> filters, Rel right, List<Scalar> on) {
     return filters.stream()
-        .anyMatch(
-            f ->
-                f.is(Op.IS_NULL)
-                    && f.arg(0) instanceof Var column
-                    && (rejectNulls(on, Set.of(column))
-                        || (right instanceof Rel.Scan scan
-                            && scan.columns().contains(column)
-                            && column.ordinal() >= 0
-                            && scan.table().columns().get(column.ordinal()).notNull())));
+        .anyMatch(f ->
+            f.is(Op.IS_NULL)
+                && f.arg(0) instanceof Var column
+                && (rejectNulls(on, Set.of(column))
+                    || (right instanceof Rel.Scan scan
+                        && scan.columns().contains(column)
+                        && column.ordinal() >= 0
+                        && scan.table().columns().get(column.ordinal()).notNull())));
   }
 
   /// Plans a semi join that looks up the left rows for each distinct key of the right ones.

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Optimizer {
   private static final double UNKNOWN_ROWS = 1000;
   static final double UNKNOWN_LIMIT = 100;
+  private static final double CURSOR_ROWS = 10;
   private static final double ROUND_TRIP_COST = 500;
   private static final int MAX_UNNESTED = 32;
   private static final int MAX_STEPS = 5000;
@@ -58,6 +59,7 @@ public final class Optimizer {
   /// Whether the operators being planned can run many times in one statement.
   private boolean repeated;
 
+  private @Nullable Rel cursor;
   private int decorrelations;
   private int steps;
 
@@ -83,6 +85,12 @@ public final class Optimizer {
     estimates = new Estimates(context, new ComputedIndexes(context, functions), tests);
     joins = new JoinPlanner(this, estimates);
     streams = new StreamPlanner(this, estimates);
+  }
+
+  /// Optimizes the query of a cursor, whose reader may stop after a few rows.
+  public Command optimizeCursor(Command command) {
+    cursor = command.source();
+    return optimize(command);
   }
 
   /// Optimizes a command and all its subqueries.
@@ -117,7 +125,13 @@ public final class Optimizer {
   }
 
   private Rel optimize(Rel logical, Goal goal) {
-    Rel plan = apart(() -> plan(logical, List.of(), goal)).plan();
+    Rel plan =
+        apart(
+                () -> {
+                  Candidate first = logical == cursor ? ranked(logical, CURSOR_ROWS) : null;
+                  return first != null ? first : plan(logical, List.of(), goal);
+                })
+            .plan();
     Rels.visit(
         plan,
         rel -> {
@@ -158,14 +172,13 @@ public final class Optimizer {
     for (Subquery subquery : Scalars.subqueries(expressions)) {
       boolean exists = subquery.kind() == Subquery.Kind.EXISTS;
       Goal goal = exists ? Goal.FIRST : Goal.NONE;
-      subquery.optimize(
-          logical -> {
-            // EXISTS does not evaluate its select list, even if that is volatile.
-            Rel rows = exists && logical instanceof Rel.Compute list ? list.input() : logical;
-            return subquery.correlation().isEmpty()
-                ? optimize(rows, goal)
-                : repeatedly(() -> optimize(rows, goal));
-          });
+      subquery.optimize(logical -> {
+        // EXISTS does not evaluate its select list, even if that is volatile.
+        Rel rows = exists && logical instanceof Rel.Compute list ? list.input() : logical;
+        return subquery.correlation().isEmpty()
+            ? optimize(rows, goal)
+            : repeatedly(() -> optimize(rows, goal));
+      });
     }
   }
 
@@ -293,6 +306,7 @@ public final class Optimizer {
               Rel.SortedJoin _,
               Rel.HashLookup _,
               Rel.BestOfGroups _,
+              Rel.FirstOfGroups _,
               Rel.TopOfGroups _ ->
               throw new IllegalArgumentException("already optimized");
         };
@@ -352,12 +366,11 @@ public final class Optimizer {
     boolean counts =
         call.call().args().stream()
             .map(Scalar::type)
-            .allMatch(
-                type ->
-                    type.isArray()
-                        || type.isNumeric()
-                        || type.isDateTime()
-                        || type.isSame(SqlType.INTERVAL));
+            .allMatch(type ->
+                type.isArray()
+                    || type.isNumeric()
+                    || type.isDateTime()
+                    || type.isSame(SqlType.INTERVAL));
     double known =
         !counts || !estimates.hadChoices
             ? Double.NaN
@@ -520,11 +533,18 @@ public final class Optimizer {
   private Candidate compute(Rel.Compute compute, List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     after.replaceAll(filter -> substituted(filter, compute));
+    if (goal.isLimited() && SearchPlanner.mayRank(compute)) {
+      after.replaceAll(filter -> RankOrder.withDistance(filter, compute));
+    }
     List<Scalar> before = Conditions.take(after, f -> !Scalars.reads(f, compute.columns()));
     List<Scalar> values = new ArrayList<>(compute.values());
     values.replaceAll(inlining::apply);
     // Volatile values are computed in the order of their own query, and for all its rows.
     boolean isVolatile = values.stream().anyMatch(Scalars::isVolatile);
+    if (!goal.order().isEmpty() && !isVolatile && SearchPlanner.mayRank(compute)) {
+      // The order's column may be computed from these.
+      var _ = estimates.computed.mayOrder(compute);
+    }
     Goal passed =
         (goal.order().isEmpty() || !isVolatile)
                 && (Collections.disjoint(SortKey.columns(goal.order()), compute.columns())
@@ -598,6 +618,10 @@ public final class Optimizer {
       return estimates.filter(
           joins.first(plan(aggregate.input(), before, Goal.FIRST), Goal.FIRST), after);
     }
+    Candidate ranked = new RankedGroups(this, estimates, goal).aggregate(aggregate, before, after);
+    if (ranked != null) {
+      return ranked;
+    }
     Candidate all = plan(aggregate.input(), before, Goal.NONE);
     Candidate input = Goal.NONE.cheaper(all, extremes(aggregate));
     input = Goal.NONE.cheaper(input, FirstsPlanner.ofAggregate(this, estimates, aggregate, before));
@@ -620,10 +644,9 @@ public final class Optimizer {
     if (!aggregate.keys().isEmpty()
         || aggregate.calls().isEmpty()
         || !aggregate.calls().stream()
-            .allMatch(
-                call ->
-                    call.is(AggregateFunction.Intrinsic.MIN)
-                        || call.is(AggregateFunction.Intrinsic.MAX))
+            .allMatch(call ->
+                call.is(AggregateFunction.Intrinsic.MIN)
+                    || call.is(AggregateFunction.Intrinsic.MAX))
         || !JoinPlanner.canRepeat(input)
         || !mayExplore()
         || Rels.isVolatile(input)
@@ -640,15 +663,14 @@ public final class Optimizer {
       Var column = call.args().getFirst();
       Goal first = new Goal(List.of(new SortKey(column, max, max)), 1);
       Candidate ordered =
-          apart(
-              () ->
-                  plan(
-                      input,
-                      column.nullable()
-                          ? List.of(Scalars.not(Scalars.test(Op.IS_NULL, column)))
-                          : List.of(),
-                      first));
-      if (!ordered.ordered()) {
+          apart(() ->
+              plan(
+                  input,
+                  column.nullable()
+                      ? List.of(Scalars.not(Scalars.test(Op.IS_NULL, column)))
+                      : List.of(),
+                  first));
+      if (!ordered.ordered() || SearchPlanner.isRanked(ordered.plan())) {
         return null;
       }
       cost += first.cost(ordered);
@@ -666,6 +688,10 @@ public final class Optimizer {
     List<Scalar> before =
         Preconditions.takeOnGroups(
             after, Rels.columns(window), window.spec().partition(), _ -> true);
+    Candidate ranked = new RankedGroups(this, estimates, goal).window(window, before, after);
+    if (ranked != null) {
+      return ranked;
+    }
     Candidate all = plan(window.input(), before, Goal.NONE);
     Candidate input =
         FirstsPlanner.keepsFirsts(window, after)
@@ -683,6 +709,17 @@ public final class Optimizer {
     boolean satisfies =
         Collections.indexOfSubList(SortKey.distinct(sort.keys()), SortKey.distinct(outer.order()))
             == 0;
+    if (!satisfies
+        && outer.isLimited()
+        && SearchPlanner.mayRank(sort)
+        && mayExplore()
+        && !Rels.isVolatile(sort)) {
+      // The sort of a `DISTINCT ON` is in vain if its groups come in the outer order.
+      Candidate ranked = plan(sort.input(), filters, outer);
+      if (ranked.ordered() && SearchPlanner.isRanked(ranked.plan())) {
+        return ranked;
+      }
+    }
     Goal goal =
         new Goal(
             sort.keys(),
@@ -730,14 +767,34 @@ public final class Optimizer {
         limit.count() == Scalars.NULL
             ? Double.POSITIVE_INFINITY
             : estimates.number(limit.count(), UNKNOWN_LIMIT);
-    Candidate ranked = new SearchPlanner(context, estimates).ranked(limit, count, this);
     Goal goal = new Goal(List.of(), Math.max(1, count + estimates.number(limit.offset(), 0)));
-    Candidate input = ranked != null ? ranked : plan(limit.input(), List.of(), goal);
+    // All pages of a query must take the same plan, since a ranked scan and a sort can differ.
+    Candidate page = limit.offset() == Scalars.NULL ? null : ranked(limit.input(), count);
+    Candidate input = page != null ? page : plan(limit.input(), List.of(), goal);
+    if (sort != null && SearchPlanner.isRanked(input.plan())) {
+      // A page that reaches the end of a ranked scan may hold its late rows.
+      double rows = Math.min(count, input.rows());
+      Rel limited = new Rel.Limit(input.plan(), limit.count(), limit.offset());
+      return estimates.candidate(
+          new Rel.Sort(estimates.candidate(limited, rows, 0, false).plan(), sort.keys()),
+          rows,
+          goal.cost(input),
+          false);
+    }
     return estimates.candidate(
         new Rel.Limit(input.plan(), limit.count(), limit.offset()),
         Math.min(count, input.rows()),
         goal.cost(input),
         false);
+  }
+
+  /// Plans the first rows of a plan, or returns null if no derived index ranks them.
+  private @Nullable Candidate ranked(Rel rel, double rows) {
+    Candidate first =
+        SearchPlanner.mayRank(rel) && mayExplore()
+            ? plan(rel, List.of(), new Goal(List.of(), Math.max(1, rows)))
+            : null;
+    return first != null && SearchPlanner.isRanked(first.plan()) ? first : null;
   }
 
   /// A condition on the keys removes whole groups, so it can apply before their gaps are filled.

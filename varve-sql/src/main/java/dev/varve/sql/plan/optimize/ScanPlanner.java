@@ -2,6 +2,7 @@ package dev.varve.sql.plan.optimize;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Effect;
@@ -51,6 +52,10 @@ final class ScanPlanner {
   private static final double SAFETY_PRICE = 4;
 
   private static final double SEARCH_SELECTIVITY = 0.01;
+
+  /// A reader of more rows than this gets an exact sort instead of a ranked scan.
+  private static final double RANKED_ROWS_MAX = 1 << 15;
+
   private static final double ZONE_SELECTIVITY = 0.5;
   private static final int MAX_OR_BRANCHES = 64;
   private static final int MAX_DISJUNCTIONS = 8;
@@ -139,7 +144,12 @@ final class ScanPlanner {
   }
 
   Candidate best() {
-    Candidate best = intersected(bestSingleIndex());
+    Candidate single = bestSingleIndex();
+    Candidate ranked = ranked(single);
+    if (ranked != null) {
+      return ranked;
+    }
+    Candidate best = intersected(single);
     List<Scalar> choices =
         conditions.stream()
             .filter(c -> c.is(Op.OR) && c.args().size() <= MAX_OR_BRANCHES)
@@ -168,25 +178,42 @@ final class ScanPlanner {
             && !filters.stream().allMatch(Access.Range.class::isInstance)
             && filters.stream().allMatch(filter -> Scalars.columns(filter.operands()).isEmpty());
     return worthwhile
-        ? finish(
-            new Access.Combined(filters, null, best), resultRows, single.cost(), false, conditions)
+        ? finish(new Access.Combined(filters, best), resultRows, single.cost(), false, conditions)
         : single;
   }
 
-  /// Plans a scan for the first rows of a ranking, unless the conditions name a single row.
-  @Nullable Candidate ranked(Access.Ranking ranking, double rows) {
-    Access best = access(bestSingleIndex());
-    if (best instanceof Access.Lookup || best instanceof Access.Addresses) {
+  /// Plans a scan in the order of a derived index, unless the conditions name a single row. It
+  /// needs no estimate to win, because it turns into a sort where that is cheaper.
+  private @Nullable Candidate ranked(Candidate single) {
+    if (goal.limit() > RANKED_ROWS_MAX
+        || SortKey.distinct(goal.order()).size() != 1
+        || !SearchPlanner.mayRank(scan)
+        || !estimates.tuning.allows(Shortcut.RANKED_SCAN)) {
       return null;
     }
-    Rel plan =
-        new Rel.Scan(
-            scan.table(),
-            scan.alias(),
-            scan.columns(),
-            new Access.Combined(filters(best), ranking, best));
-    return estimates.filter(
-        estimates.candidate(plan, rows, SEEK_COST + rows * GET_COST, false), conditions, rows);
+    Access best = access(single);
+    SearchPlanner search = searchPlanner();
+    Access.Ranking ranking = search.ranking(goal.order().getFirst());
+    if (ranking == null || best instanceof Access.Lookup || best instanceof Access.Addresses) {
+      return null;
+    }
+    List<Scalar> rest = new ArrayList<>(conditions);
+    rest.remove(ranking.implied());
+    rest.removeAll(Scalars.split(Op.AND, ranking.bound()));
+    List<Access> filters = new ScanPlanner(context, estimates, scan, rest, Goal.NONE).filters(best);
+    filters.removeIf(filter -> search.repeatsTenants(filter, ranking.index()));
+    Access access =
+        new Access.Ranked(
+            ranking,
+            Scalars.join(Op.AND, Estimates.cheapFirst(rest)),
+            filters,
+            best,
+            single.plan() instanceof Rel.Filter filter ? filter.conditions() : List.of());
+    return estimates.candidate(scan.through(access), single.rows(), single.cost(), true);
+  }
+
+  private SearchPlanner searchPlanner() {
+    return new SearchPlanner(context, estimates, scan, conditions);
   }
 
   private static Access access(Candidate candidate) {
@@ -197,7 +224,7 @@ final class ScanPlanner {
   /// counts only if it is the best.
   private List<Access> filters(Access best) {
     List<Access> filters = new ArrayList<>();
-    for (Index index : scan.table().accessPaths()) {
+    for (Index index : Rels.concat(scan.table().accessPaths(), computedSearches())) {
       Candidate candidate = index.isOrdered() ? range(index) : search(index);
       Access access = candidate == null ? null : access(candidate);
       if (access instanceof Access.Search || access instanceof Access.Terms) {
@@ -211,11 +238,19 @@ final class ScanPlanner {
     return filters;
   }
 
+  /// Returns the text indexes on expressions. None of them is partial.
+  private List<Index> computedSearches() {
+    return scan.table().indexes().stream()
+        .filter(i -> i.isReadable() && i.isComputed() && i.kind().equals(Analyzers.INDEX_KIND))
+        .filter(i -> context.derivedKind(i.kind()) != null)
+        .toList();
+  }
+
   /// A derived index answers its predicate exactly, so the rows are not tested again.
   private @Nullable Candidate derivedSearch(Index index, DerivedKind kind) {
     for (Scalar condition : conditions) {
       if (condition instanceof Scalar.Call call && kind.supports(call.name())) {
-        List<Scalar> operands = SearchPlanner.operands(call, scan, index);
+        List<Scalar> operands = searchPlanner().operands(call, index);
         if (operands != null) {
           double rows = tableRows * SEARCH_SELECTIVITY;
           return finish(
@@ -241,7 +276,7 @@ final class ScanPlanner {
     for (int i = 0; scan.table().isVirtual() && i < restrictions.size(); i++) {
       best = goal.cheaper(best, systemLookup(restrictions.get(i)));
     }
-    for (Index index : scan.table().accessPaths()) {
+    for (Index index : Rels.concat(scan.table().accessPaths(), computedSearches())) {
       best = goal.cheaper(best, index.isOrdered() ? range(index) : search(index));
     }
     for (Index index : scan.table().indexes()) {
@@ -558,12 +593,8 @@ final class ScanPlanner {
   private @Nullable Scalar place() {
     Var column = scan.columns().get(requireNonNull(scan.table().distribution()).column());
     return restrictions.stream()
-        .filter(
-            r ->
-                r.column() == column
-                    && r.op() == Op.EQ
-                    && r.values().size() == 1
-                    && r.array() == null)
+        .filter(r ->
+            r.column() == column && r.op() == Op.EQ && r.values().size() == 1 && r.array() == null)
         .map(r -> r.values().getFirst())
         .findFirst()
         .orElse(null);
@@ -602,11 +633,10 @@ final class ScanPlanner {
   /// Adds the bounds of a skipped column, and returns the share of rows within them.
   private double boundSkipped(Index index, int position, List<Access.Zone> zones) {
     List<Restriction> bounds = bounds(index, position);
-    bounds.forEach(
-        r ->
-            zones.add(
-                new Access.Zone(
-                    r.column(), r.op() == Op.LT || r.op() == Op.LE, r.values().getFirst())));
+    bounds.forEach(r ->
+        zones.add(
+            new Access.Zone(
+                r.column(), r.op() == Op.LT || r.op() == Op.LE, r.values().getFirst())));
     return scannedRows(bounds) / tableRows;
   }
 
@@ -647,23 +677,21 @@ final class ScanPlanner {
   private List<Scalar> entryTests(Index index, List<Scalar> rest) {
     List<Scalar> tests =
         rest.stream()
-            .filter(
-                c ->
-                    Scalars.reads(c, scan.columns())
-                        && !predicate.contains(c)
-                        && !Preconditions.mayFail(c)
-                        && Effect.of(c) == Effect.NONE
-                        && Scalars.subqueries(List.of(c)).isEmpty()
-                        && !Scalars.any(
-                            c,
-                            part ->
-                                part instanceof Scalar.Call call
-                                    && call.name().equals(Scalar.Call.MATCHES))
-                        && Restriction.of(c, scan.columns()).stream()
-                            .noneMatch(r -> r.source() == null)
-                        && has(
-                            index,
-                            Scalars.columns(List.of(c)).stream().filter(scan.columns()::contains)))
+            .filter(c ->
+                Scalars.reads(c, scan.columns())
+                    && !predicate.contains(c)
+                    && !Preconditions.mayFail(c)
+                    && Effect.of(c) == Effect.NONE
+                    && Scalars.subqueries(List.of(c)).isEmpty()
+                    && !Scalars.any(
+                        c,
+                        part ->
+                            part instanceof Scalar.Call call
+                                && call.name().equals(Scalar.Call.MATCHES))
+                    && Restriction.of(c, scan.columns()).stream().noneMatch(r -> r.source() == null)
+                    && has(
+                        index,
+                        Scalars.columns(List.of(c)).stream().filter(scan.columns()::contains)))
             .toList();
     return estimates.isSampled(scan.table())
             && estimates.storedShare(scan, tests) <= TESTED_SHARE_MAX
@@ -833,9 +861,8 @@ final class ScanPlanner {
 
   private boolean isFixed(Var column) {
     return restrictions.stream()
-        .anyMatch(
-            r ->
-                r.column() == column
-                    && (r.op() == Op.IS_NULL || (r.op() == Op.EQ && r.values().size() == 1)));
+        .anyMatch(r ->
+            r.column() == column
+                && (r.op() == Op.IS_NULL || (r.op() == Op.EQ && r.values().size() == 1)));
   }
 }

@@ -1,6 +1,8 @@
 package dev.varve.sql.plan.optimize;
 
+import dev.varve.sql.catalog.Analyzers;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.plan.Access;
 import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
@@ -8,51 +10,24 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
+import dev.varve.sql.plan.TextOptions;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.plan.bind.IndexExpressions;
 import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Parser;
+import dev.varve.sql.type.NameType;
 import dev.varve.sql.type.SqlType;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Plans scans that use derived indexes, or several indexes at once.
-final class SearchPlanner {
-  private final StatementContext context;
-  private final Estimates estimates;
-
-  SearchPlanner(StatementContext context, Estimates estimates) {
-    this.context = context;
-    this.estimates = estimates;
-  }
-
-  /// Returns the arguments between the index's columns and its name, if the call has that form and
-  /// they do not depend on the row.
-  static @Nullable List<Scalar> operands(Scalar.Call call, Rel.Scan scan, Index index) {
-    List<Scalar> args = call.args();
-    int width = index.columns().size();
-    if (args.size() < width + 2
-        || !(args.getLast() instanceof Scalar.Constant(String name, SqlType _))
-        || !(name.equals(index.name()) || name.endsWith("." + Parser.quote(index.name())))
-        || !index.columns().stream()
-            .allMatch(i -> args.subList(0, width).contains(scan.columns().get(i)))) {
-      return null;
-    }
-    List<Scalar> operands =
-        IntStream.range(width, args.size() - 1).mapToObj(i -> argument(call, i)).toList();
-    return operands.stream().allMatch(operand -> Restriction.isKnown(operand, scan.columns()))
-        ? operands
-        : null;
-  }
-
-  private static Scalar argument(Scalar.Call call, int position) {
-    return Scalars.cast(call.arg(position), call.function().parameterTypes().get(position));
-  }
+/// Finds out how the derived indexes of one table can serve conditions and orders.
+record SearchPlanner(
+    StatementContext context, Estimates estimates, Rel.Scan scan, List<Scalar> conditions) {
+  private static final SqlType TEXTS = SqlType.TEXT.array();
 
   /// Returns the scan of a plan that is only a scan and a filter.
   static Rel.@Nullable Scan scanOf(Rel plan) {
@@ -61,125 +36,213 @@ final class SearchPlanner {
         : null;
   }
 
-  /// Returns an input for a limit over a sort, if an index can find the first rows of that sort.
-  /// The sort stays in the plan and orders those candidates exactly.
-  @Nullable Candidate ranked(Rel.Limit limit, double rows, Optimizer optimizer) {
-    if (limit.count() == Scalars.NULL
-        || !(limit.input() instanceof Rel.Sort sort)
-        || sort.keys().getFirst().column().table() != null) {
-      return null;
-    }
-    SortKey key = sort.keys().getFirst();
-    IdentityHashMap<Scalar, Scalar> definitions = new IdentityHashMap<>();
-    List<RankedInput> inputs = RankedInput.all(sort.input(), definitions);
-    if (!(definitions.get(key.column()) instanceof Scalar.Call call)
-        || Rels.expressions(limit).stream().anyMatch(Scalars::isVolatile)) {
-      return null;
-    }
-    for (RankedInput input : inputs) {
-      Rel plan = narrowed(limit, rows, input, call, optimizer);
-      if (plan != null) {
-        return optimizer.plan(
-            new Rel.Sort(plan, sort.keys()), List.of(), new Goal(List.of(), Math.max(1, rows)));
-      }
-    }
-    return null;
+  /// Returns whether a plan takes an order from a derived index, which can miss rows.
+  static boolean isRanked(Rel plan) {
+    return (plan instanceof Rel.Scan scan && scan.access() instanceof Access.Ranked)
+        || Rels.inputs(plan).stream().anyMatch(SearchPlanner::isRanked);
   }
 
-  /// Returns the sort's input with a ranked scan of one table, or null.
-  private @Nullable Rel narrowed(
-      Rel.Limit limit, double rows, RankedInput input, Scalar.Call order, Optimizer optimizer) {
-    Rel.Scan scan = input.scan();
-    if (scan.table().indexes().stream().allMatch(Index::isOrdered)) {
-      return null;
+  /// Returns whether a join should start with a ranked scan, because it would otherwise read the
+  /// whole table, or compute more distances than it has to test hits.
+  static boolean isWorthRanking(
+      Estimates estimates, Candidate ranked, Candidate general, Goal goal) {
+    Rel.Scan scan =
+        scans(ranked.plan())
+            .filter(each -> each.access() instanceof Access.Ranked)
+            .findFirst()
+            .orElse(null);
+    return scan != null
+        && !isRanked(general.plan())
+        && (general.rows() * general.rows() >= goal.limit() * estimates.rows(scan.table())
+            || scans(general.plan())
+                .anyMatch(each ->
+                    each.columns().equals(scan.columns()) && each.access() instanceof Access.Full));
+  }
+
+  private static Stream<Rel.Scan> scans(Rel plan) {
+    return plan instanceof Rel.Scan scan
+        ? Stream.of(scan)
+        : Rels.inputs(plan).stream().flatMap(SearchPlanner::scans);
+  }
+
+  /// Returns whether a logical plan reads a table with a text or vector index.
+  static boolean mayRank(Rel plan) {
+    return switch (plan) {
+      case Rel.Scan scan -> scan.table().indexes().stream().anyMatch(Index::isSearch);
+      case Rel.CommonScan r -> r.table().canInline() && mayRank(r.table().query().logical());
+      default -> Rels.inputs(plan).stream().anyMatch(SearchPlanner::mayRank);
+    };
+  }
+
+  /// Returns what an index needs to answer a predicate: the arguments after the searched values,
+  /// and then the wanted tenants. Returns null if it cannot answer.
+  @Nullable List<Scalar> operands(Scalar.Call call, Index index) {
+    TextOptions options = TextOptions.of(call);
+    boolean fits;
+    if (options == null) {
+      fits =
+          call.arg(0) == column(index.columns().getFirst())
+              && call.args().getLast() instanceof Scalar.Constant(String name, SqlType _)
+              && names(name, index);
+    } else {
+      IndexExpressions bound = estimates.computed.of(scan, index);
+      fits =
+          bound != null
+              && options.analyzer().equals(Analyzers.of(index))
+              && bound.searches(index, TextOptions.searched(call));
     }
-    Rel.Sort sort = (Rel.Sort) limit.input();
-    Set<Var> others = input.otherColumns();
-    List<Scalar> own = new ArrayList<>(input.conditions());
-    boolean narrows =
-        !Conditions.take(own, each -> Scalars.reads(each, others)).isEmpty()
-            || input.hasNarrowingJoin();
-    if (narrows ? Rels.isVolatile(sort) : own.stream().anyMatch(Scalars::isVolatile)) {
-      return null;
-    }
-    if (input.hidesRows()) {
-      // A test of the whole plan would compute the reader's columns for hidden rows.
-      if (narrows || input.isJoined() || order.args().size() != 2) {
-        return null;
+    int first = options == null ? 1 : TextOptions.texts(call);
+    int end = call.args().size() - (call.name().equals(Scalar.Call.MATCHES) ? 0 : 1);
+    List<Scalar> operands = IntStream.range(first, end).mapToObj(i -> argument(call, i)).toList();
+    return fits && operands.stream().allMatch(each -> Restriction.isKnown(each, scan.columns()))
+        ? Rels.concat(operands, List.of(tenants(index)))
+        : null;
+  }
+
+  private @Nullable Var column(int position) {
+    return position < 0 ? null : scan.columns().get(position);
+  }
+
+  private static boolean names(String name, Index index) {
+    return name.equals(index.name()) || name.endsWith("." + Parser.quote(index.name()));
+  }
+
+  private static Scalar argument(Scalar.Call call, int position) {
+    return Scalars.cast(call.arg(position), call.function().parameterTypes().get(position));
+  }
+
+  /// Returns the tenants to which the conditions limit the rows, as an array of texts, or a null.
+  private Scalar tenants(Index index) {
+    Var column = index.hasTenant() ? column(index.columns().getLast()) : null;
+    for (Scalar condition : conditions) {
+      for (Restriction r : Restriction.of(condition, scan.columns())) {
+        Scalar array = r.array();
+        if (r.column() != column || r.op() != Op.EQ) {
+          continue;
+        }
+        if (array != null) {
+          if (array.type().isArray() && printsAlike(array.type().element(), r.column().type())) {
+            return Scalars.cast(array, TEXTS);
+          }
+        } else if (r.values().stream().allMatch(v -> printsAlike(v.type(), r.column().type()))) {
+          return Scalars.array(
+              SqlType.TEXT, r.values().stream().map(v -> Scalars.cast(v, SqlType.TEXT)).toList());
+        }
       }
-      estimates.hide(Set.copyOf(scan.columns()));
     }
+    return Scalars.NULL;
+  }
+
+  private static boolean printsAlike(SqlType value, SqlType column) {
+    return column.isInteger()
+        ? value.isInteger()
+        : column.kind() == SqlType.Kind.TEXT
+            ? value.kind() == SqlType.Kind.TEXT || value.base().definition() instanceof NameType
+            : value.base().isSame(column.base());
+  }
+
+  /// Returns whether an access finds no fewer rows than an index's own choice of tenants does.
+  boolean repeatsTenants(Access access, Index index) {
+    return access instanceof Access.Range range
+        && tenants(index) != Scalars.NULL
+        && range.index().columns().getFirst().equals(index.columns().getLast())
+        && range.prefix().size() == 1
+        && range.low() == null
+        && range.high() == null;
+  }
+
+  /// Returns how an index yields the rows in the order of a key, or null if none does.
+  Access.@Nullable Ranking ranking(SortKey key) {
+    Scalar value = estimates.computed.definition(key.column());
+    RankOrder order = RankOrder.of(value);
+    if (order == null) {
+      return null;
+    }
+    boolean descending = key.descending() != order.reversed();
+    Access.Ranking best = null;
     for (Index index : scan.table().indexes()) {
-      Scalar query =
-          index.isReadable() ? query(scan, index, own, order, sort.keys().getFirst()) : null;
-      if (query == null
-          || Scalars.reads(query, others)
-          || (input.isJoined() && keepsFew(input, sort, rows, optimizer))) {
-        continue;
+      DerivedKind kind = index.isReadable() ? context.derivedKind(index.kind()) : null;
+      Access.Ranking found =
+          kind == null || !kind.ranks(index, order.call().name(), descending)
+              ? null
+              : TextOptions.texts(order.call()) > 0
+                  ? byScore(index, order.call(), key, value)
+                  : byDistance(index, new RankOrder(order.call(), descending), key, value);
+      if (found != null && (best == null || found.operands().getLast() != Scalars.NULL)) {
+        best = found;
       }
-      List<Scalar> tests =
-          Rels.concat(
-              Estimates.cheapFirst(own), narrows ? List.of(input.yieldsRow(own)) : List.of());
-      Access.Ranking ranking =
-          new Access.Ranking(
-              index,
-              query,
-              limit.count(),
-              limit.offset(),
-              sort.keys().size() > 1,
-              Scalars.join(Op.AND, tests));
-      Candidate found =
-          new ScanPlanner(context, estimates, scan, own, Goal.NONE).ranked(ranking, rows);
-      return found == null ? null : input.with(optimizer.pin(found), own);
     }
-    return null;
+    return best;
   }
 
-  /// Returns whether a join reaches so few of a table's rows by index that sorting them is cheaper
-  /// than testing hits, of which only that share passes.
-  private boolean keepsFew(RankedInput input, Rel.Sort sort, double wanted, Optimizer optimizer) {
-    Candidate plain = optimizer.plan(sort.input(), List.of(), Goal.NONE);
-    boolean[] scanned = {false};
-    Rels.visit(
-        plain.plan(),
-        rel ->
-            scanned[0] |=
-                rel instanceof Rel.Scan scan
-                    && scan.columns().equals(input.scan().columns())
-                    && scan.access() instanceof Access.Full);
-    return !scanned[0]
-        && plain.rows() < wanted * estimates.rows(input.scan().table()) / plain.rows();
-  }
-
-  /// Returns the value by whose score or distance the index would rank the rows.
-  private @Nullable Scalar query(
-      Rel.Scan scan, Index index, List<Scalar> conditions, Scalar.Call call, SortKey key) {
-    DerivedKind kind = context.derivedKind(index.kind());
-    if (kind == null || !kind.ranks(index, call.name(), key.descending())) {
+  private Access.@Nullable Ranking byScore(
+      Index index, Scalar.Call call, SortKey key, Scalar value) {
+    List<Scalar> operands = operands(call, index);
+    if (operands == null
+        || !(call.arg(call.args().size() - 2) instanceof Scalar.Constant(String name, SqlType _))
+        || !belongsTo(index, name)) {
       return null;
     }
-    if (call.args().size() != 2) {
-      List<Scalar> operands = index.isComputed() ? null : operands(call, scan, index);
-      return operands == null ? null : operands.getFirst();
-    }
-    Scalar value = indexed(scan, index, conditions);
+    List<Scalar> search = call.args().subList(0, call.args().size() - 2);
+    Scalar implied =
+        conditions.stream()
+            .filter(each ->
+                each instanceof Scalar.Call test
+                    && test.name().equals(Scalar.Call.MATCHES)
+                    && test.args().equals(search))
+            .findFirst()
+            .orElse(Scalars.TRUE);
+    return new Access.Ranking(
+        index, operands, value, Scalars.NULL, key, false, Scalars.TRUE, implied);
+  }
+
+  /// Returns whether an index has a name, or is a partition's part of the index with that name.
+  private boolean belongsTo(Index index, String name) {
+    Partitions partitions = context.schema().catalog().partitions();
+    return partitions.lineage(scan.table()).stream()
+        .flatMap(table -> table.indexes().stream())
+        .filter(named -> names(name, named))
+        .map(named -> partitions.member(scan.table(), named.id()))
+        .anyMatch(member -> member != null && member.id() == index.id());
+  }
+
+  /// @param order the distance, which is reversed if the best rows have the highest values
+  private Access.@Nullable Ranking byDistance(
+      Index index, RankOrder order, SortKey key, Scalar value) {
+    Scalar.Call call = order.call();
+    Scalar vector = indexed(index);
     // A distance is symmetric, and is null for a null value.
-    int side = value == null ? -1 : call.args().indexOf(value);
-    return side < 0
-            || !call.function().parameterTypes().get(side).isSame(call.arg(side).type())
-            || (key.nullsFirst() && !(value instanceof Var column && !column.nullable()))
-            || !Restriction.isKnown(call.arg(1 - side), scan.columns())
-        ? null
-        : argument(call, 1 - side);
+    int side = vector == null || call.args().size() != 2 ? -1 : call.args().indexOf(vector);
+    if (side < 0
+        || !call.function().parameterTypes().get(side).isSame(call.arg(side).type())
+        || !Restriction.isKnown(call.arg(1 - side), scan.columns())) {
+      return null;
+    }
+    List<Scalar> bounds =
+        conditions.stream()
+            .filter(each -> order.equals(RankOrder.bounded(each, scan.columns())))
+            .toList();
+    boolean mayBeNull =
+        bounds.isEmpty()
+            && !(vector instanceof Var column
+                && (scan.table().columns().get(column.ordinal()).notNull()
+                    || conditions.stream().anyMatch(c -> Scalars.rejectsNulls(c, Set.of(column)))));
+    return new Access.Ranking(
+        index,
+        List.of(argument(call, 1 - side), tenants(index)),
+        value,
+        order.reversed() ? new Scalar.Apply(Op.NEGATE, List.of(call), call.type()) : call,
+        key,
+        mayBeNull,
+        Scalars.join(Op.AND, bounds),
+        Scalars.TRUE);
   }
 
   /// Returns an index's column or expression, if it has all rows that the conditions allow.
-  private @Nullable Scalar indexed(Rel.Scan scan, Index index, List<Scalar> conditions) {
-    if (!index.isComputed()) {
-      return scan.columns().get(index.columns().getFirst());
-    }
+  private @Nullable Scalar indexed(Index index) {
     IndexExpressions bound = estimates.computed.of(scan, index);
-    return bound != null && estimates.implies(conditions, bound.predicate())
+    return bound != null
+            && (!index.isComputed() || estimates.implies(conditions, bound.predicate()))
         ? bound.key().getFirst()
         : null;
   }

@@ -8,6 +8,7 @@ import dev.varve.sql.plan.Op;
 import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
+import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SetCall;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,10 @@ final class StreamPlanner {
 
   /// Plans an incremental sort of an input that an index orders by the goal's leading keys.
   Candidate sort(Rel input, List<Scalar> filters, Goal goal, Candidate general) {
+    Candidate ranked = general.ordered() ? null : ranked(input, filters, goal);
+    if (ranked != null) {
+      return ranked;
+    }
     if (general.ordered() || goal.limit() >= general.rows()) {
       return general;
     }
@@ -64,6 +70,26 @@ final class StreamPlanner {
       }
     }
     return general;
+  }
+
+  /// Plans a ranked scan for the first key, whose ties the other keys order, or returns null.
+  private @Nullable Candidate ranked(Rel input, List<Scalar> filters, Goal goal) {
+    if (goal.order().size() < 2 || !mayRank(input, goal)) {
+      return null;
+    }
+    Candidate rows =
+        attempt(input, filters, new Goal(goal.order().subList(0, 1), goal.limit() + 1), 0);
+    return rows == null || !rows.ordered() || !SearchPlanner.isRanked(rows.plan())
+        ? null
+        : estimates.like(rows, new Rel.Sort(rows.plan(), goal.order(), 1));
+  }
+
+  private static boolean mayRank(Rel input, Goal goal) {
+    return goal.isLimited()
+        && !goal.order().isEmpty()
+        && goal.order().getFirst().column().table() == null
+        && goal.order().getFirst().column().type().isFloat()
+        && SearchPlanner.mayRank(input);
   }
 
   /// Plans a grouping whose input is ordered by some of its keys.
@@ -157,7 +183,16 @@ final class StreamPlanner {
     List<SortKey> keys = SortKey.distinct(Rels.concat(partition, spec.order()));
     List<SortKey> wanted = SortKey.distinct(goal.order());
     boolean ordered = wanted.size() <= keys.size() && wanted.equals(keys.subList(0, wanted.size()));
-    if (!isIndexed(keys.getFirst().column()) || (cutoff == null && !ordered)) {
+    Var first = keys.getFirst().column();
+    // The window and the select list each compute their own column for a distance or a score.
+    boolean ranked =
+        partition.isEmpty() && estimates.computed.defines(first) && SearchPlanner.mayRank(input);
+    ordered |=
+        ranked
+            && wanted.size() <= keys.size()
+            && IntStream.range(0, wanted.size())
+                .allMatch(i -> isSameOrder(wanted.get(i), keys.get(i)));
+    if (!(ranked || isIndexed(first)) || (cutoff == null && !ordered)) {
       return general;
     }
     double perPartition = partition.isEmpty() ? inputRows : rowsPerKey(partition, inputRows);
@@ -167,7 +202,10 @@ final class StreamPlanner {
             : FirstsPlanner.keepsFirsts(window, after)
                 ? goal.limit() * perPartition
                 : goal.limit() / estimates.selectivity(after);
-    needed += needsWholePartition(window) ? perPartition : rowsPerKey(keys, inputRows);
+    if (ranked && needsWholePartition(window)) {
+      return general;
+    }
+    needed += needsWholePartition(window) ? perPartition : ranked ? 1 : rowsPerKey(keys, inputRows);
     Goal partial = new Goal(keys, Math.max(1, needed));
     Candidate rows = attempt(input, before, partial, inputRows);
     rows = rows == null ? null : sort(input, before, partial, rows);
@@ -184,6 +222,14 @@ final class StreamPlanner {
         spent(rows, partial),
         goal,
         Shortcut.ORDERED_WINDOW);
+  }
+
+  private boolean isSameOrder(SortKey a, SortKey b) {
+    Scalar value = estimates.computed.definition(a.column());
+    return a.descending() == b.descending()
+        && a.nullsFirst() == b.nullsFirst()
+        && value.equals(estimates.computed.definition(b.column()))
+        && !Scalars.isVolatile(value);
   }
 
   /// Returns the input of a window without the sort that the window needs, or null if it has none.
@@ -235,21 +281,19 @@ final class StreamPlanner {
         (spec.end().direction() > 0 && spec.end().offset() == null)
             || (spec.order().isEmpty() && spec.unit() != Expr.FrameUnit.ROWS);
     return window.calls().stream()
-        .anyMatch(
-            call ->
-                call.is(Intrinsic.NTILE)
-                    || call.is(Intrinsic.PERCENT_RANK)
-                    || call.is(Intrinsic.CUME_DIST)
-                    || (toEnd
-                        && !isRank(call)
-                        && !call.is(Intrinsic.LAG)
-                        && !call.is(Intrinsic.LEAD)));
+        .anyMatch(call ->
+            call.is(Intrinsic.NTILE)
+                || call.is(Intrinsic.PERCENT_RANK)
+                || call.is(Intrinsic.CUME_DIST)
+                || (toEnd && !isRank(call) && !call.is(Intrinsic.LAG) && !call.is(Intrinsic.LEAD)));
   }
 
   /// Plans an input for a goal, unless the goal needs most of its rows. A volatile input is read to
   /// its end, so that its effects do not depend on the plan.
   private @Nullable Candidate attempt(Rel input, List<Scalar> filters, Goal goal, double rows) {
-    return MARGIN * goal.limit() >= rows || Rels.isVolatile(input) || ++attempts > MAX_ATTEMPTS
+    return (MARGIN * goal.limit() >= rows && !mayRank(input, goal))
+            || Rels.isVolatile(input)
+            || ++attempts > MAX_ATTEMPTS
         ? null
         : optimizer.plan(input, filters, goal);
   }
@@ -268,7 +312,10 @@ final class StreamPlanner {
             : Math.min(1, goal.limit() / stream.rows());
     Candidate priced =
         estimates.candidate(stream.plan(), stream.rows(), spent / share, 0, stream.ordered());
-    return MARGIN * goal.cost(priced) < goal.cost(general) && estimates.tuning.allows(shortcut)
+    boolean ranked =
+        SearchPlanner.isRanked(stream.plan()) && !SearchPlanner.isRanked(general.plan());
+    return (ranked || MARGIN * goal.cost(priced) < goal.cost(general))
+            && estimates.tuning.allows(shortcut)
         ? priced
         : general;
   }

@@ -3,6 +3,7 @@ package dev.varve.sql.plan.optimize;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Plans `UNION ALL`. Filters enter each branch, and so does the wanted order if merging sorted
 /// branches is cheaper than sorting all rows.
@@ -26,6 +28,59 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
   private static final int MAX_MERGED_PARTITIONS = 1024;
 
   Candidate plan(List<Scalar> filters, Goal goal) {
+    Candidate ranked = ranked(filters, goal);
+    return ranked != null ? ranked : planBranches(filters, goal);
+  }
+
+  /// Computes a distance or a score in each branch, so that their ranked scans can be merged.
+  private @Nullable Candidate ranked(List<Scalar> filters, Goal goal) {
+    if (!goal.isLimited()
+        || goal.order().size() != 1
+        || !SearchPlanner.mayRank(union)
+        || !optimizer.mayExplore()) {
+      return null;
+    }
+    SortKey key = goal.order().getFirst();
+    Scalar value = estimates.computed.definition(key.column());
+    if (RankOrder.of(value) == null
+        || Scalars.isVolatile(value)
+        || Scalars.isCorrelated(value)
+        || !Scalars.reads(value, union.columns())) {
+      return null;
+    }
+    List<Rel.Branch> branches = new ArrayList<>();
+    for (Rel.Branch branch : union.branches()) {
+      Var own = new Var(key.column().toString(), value.type());
+      Scalar computed = Scalars.replace(value, renaming(branch));
+      estimates.read.add(List.of(computed));
+      branches.add(
+          new Rel.Branch(
+              new Rel.Compute(branch.plan(), List.of(own), List.of(computed)),
+              Rels.concat(branch.columns(), List.of(own))));
+    }
+    Var merged = new Var(key.column().toString(), value.type());
+    Rel.Union wider =
+        new Rel.Union(
+            branches, Rels.concat(union.columns(), List.of(merged)), List.of(), union.pruning());
+    Candidate found =
+        new UnionPlanner(optimizer, estimates, wider, partitions)
+            .planBranches(
+                filters,
+                new Goal(
+                    List.of(new SortKey(merged, key.descending(), key.nullsFirst())),
+                    goal.limit()));
+    return found.ordered() && SearchPlanner.isRanked(found.plan()) ? found : null;
+  }
+
+  private IdentityHashMap<Scalar, Var> renaming(Rel.Branch branch) {
+    IdentityHashMap<Scalar, Var> renamed = new IdentityHashMap<>();
+    for (int i = 0; i < union.columns().size(); i++) {
+      renamed.put(union.columns().get(i), branch.columns().get(i));
+    }
+    return renamed;
+  }
+
+  private Candidate planBranches(List<Scalar> filters, Goal goal) {
     List<Scalar> after = new ArrayList<>(filters);
     List<Scalar> before =
         Conditions.take(
@@ -51,18 +106,14 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
     double cost = 0;
     double mergeCost = 0;
     for (Rel.Branch branch : union.branches()) {
-      IdentityHashMap<Scalar, Var> renamed = new IdentityHashMap<>();
-      for (int i = 0; i < union.columns().size(); i++) {
-        renamed.put(union.columns().get(i), branch.columns().get(i));
-      }
+      IdentityHashMap<Scalar, Var> renamed = renaming(branch);
       Goal own = mayMerge ? renamed(goal, renamed) : goal.order().isEmpty() ? goal : Goal.NONE;
       Candidate part =
-          optimizer.apart(
-              () ->
-                  optimizer.plan(
-                      branch.plan(),
-                      before.stream().map(f -> Scalars.replace(f, renamed)).toList(),
-                      own));
+          optimizer.apart(() ->
+              optimizer.plan(
+                  branch.plan(),
+                  before.stream().map(f -> Scalars.replace(f, renamed)).toList(),
+                  own));
       appended.add(new Rel.Branch(part.plan(), branch.columns()));
       Rel sorted =
           part.ordered() || !mayMerge
@@ -99,12 +150,9 @@ record UnionPlanner(Optimizer optimizer, Estimates estimates, Rel.Union union, b
   private static Goal renamed(Goal goal, Map<Scalar, Var> columns) {
     return new Goal(
         goal.order().stream()
-            .map(
-                key ->
-                    new SortKey(
-                        requireNonNull(columns.get(key.column())),
-                        key.descending(),
-                        key.nullsFirst()))
+            .map(key ->
+                new SortKey(
+                    requireNonNull(columns.get(key.column())), key.descending(), key.nullsFirst()))
             .toList(),
         goal.limit());
   }
