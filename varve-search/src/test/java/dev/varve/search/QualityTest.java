@@ -12,6 +12,11 @@ import org.junit.jupiter.api.Test;
 @Tag("acceptance")
 class QualityTest {
   @Test
+  void recall_with_the_default_codes() throws IOException {
+    buildAndReplaceHalf("auto");
+  }
+
+  @Test
   void recall_with_floats() throws IOException {
     buildAndReplaceHalf("none");
   }
@@ -50,14 +55,13 @@ class QualityTest {
       atLeast(
           0.95,
           queries.stream()
-              .mapToDouble(
-                  query ->
-                      Datasets.recall(
-                          sql.ids(
-                              "SELECT id FROM t WHERE tag < ? ORDER BY v <-> ? LIMIT 10",
-                              percent,
-                              query),
-                          Datasets.nearest(base, query, i -> i % 100 < percent)))
+              .mapToDouble(query ->
+                  Datasets.recall(
+                      sql.ids(
+                          "SELECT id FROM t WHERE tag < ? ORDER BY v <-> ? LIMIT 10",
+                          percent,
+                          query),
+                      Datasets.nearest(base, query, i -> i % 100 < percent)))
               .average()
               .orElseThrow(),
           label + ", recall with " + percent + "%");
