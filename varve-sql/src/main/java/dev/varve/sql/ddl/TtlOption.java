@@ -121,7 +121,7 @@ final class TtlOption {
 
     boolean emptiesTable() {
       context.advance();
-      try (RowCursor rows = context.scan(table, new int[] {column})) {
+      try (RowCursor rows = context.reads().scan(table, new int[] {column})) {
         while (!keeps && rows.next()) {
           note(rows.row()[0]);
         }

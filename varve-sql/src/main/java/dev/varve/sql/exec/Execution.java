@@ -209,9 +209,11 @@ final class Execution {
         return null;
       }
     }
-    @Nullable Object[] row = environment.statement().get(scan.table(), values, columns, onlyTested);
+    @Nullable Object[] row =
+        environment.statement().reads().get(scan.table(), values, columns, onlyTested);
     environment
         .statement()
+        .reads()
         .countScan(scan.table(), scan.table().primaryKey())
         .returned(row == null ? 0 : 1);
     return row;

@@ -147,7 +147,7 @@ final class Cursors {
       all[values.length] = key;
     } else if (key != null) {
       int[] columns = primary.columns().stream().mapToInt(Integer::intValue).toArray();
-      Object[] found = context.get(row.table(), key, columns);
+      Object[] found = context.reads().get(row.table(), key, columns);
       if (found != null) {
         System.arraycopy(found, 0, all, values.length, found.length);
       }

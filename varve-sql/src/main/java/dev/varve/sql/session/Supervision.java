@@ -69,13 +69,12 @@ public record Supervision(Database database) {
   public List<SlotState> slots() {
     ChangeLog log = ChangeLog.of(database.tables());
     return log.slots.all().stream()
-        .map(
-            slot ->
-                new SlotState(
-                    slot.name,
-                    slot.user() != null,
-                    slot.isLost(),
-                    slot.retains() ? log.position() - slot.confirmed() : 0))
+        .map(slot ->
+            new SlotState(
+                slot.name,
+                slot.user() != null,
+                slot.isLost(),
+                slot.retains() ? log.position() - slot.confirmed() : 0))
         .toList();
   }
 
@@ -119,7 +118,7 @@ public record Supervision(Database database) {
       transaction.run(
           0,
           context -> {
-            try (RowCursor cursor = context.scan(table, columns)) {
+            try (RowCursor cursor = context.reads().scan(table, columns)) {
               while (complete.size() < DEVICES_MAX && cursor.next()) {
                 @Nullable Object[] row = cursor.row();
                 if (row[0] instanceof String device

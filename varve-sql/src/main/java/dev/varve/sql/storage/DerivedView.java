@@ -136,6 +136,6 @@ public final class DerivedView {
 
   /// Scans all rows.
   public RowCursor scan() {
-    return context.scan(table, columns);
+    return context.reads().scan(table, columns);
   }
 }

@@ -120,7 +120,7 @@ public final class IndexBackfill implements AutoCloseable {
             : current.columns().stream().distinct().mapToInt(i -> i).toArray();
     Object[] row = new Object[table.columns().size()];
     Task scanning = begin(context, "scanning table", context.rowCount(table));
-    try (RowCursor cursor = context.scan(table, columns)) {
+    try (RowCursor cursor = context.reads().scan(table, columns)) {
       while (cursor.next()) {
         scanning.advance();
         Object[] values = cursor.row();

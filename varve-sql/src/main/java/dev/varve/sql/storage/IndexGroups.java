@@ -46,7 +46,7 @@ public final class IndexGroups {
     found = new PriorityQueue<>(reverse ? order.reversed() : order);
     KeyRange keys = Keys.range(table, index, range);
     if (keys != null) {
-      unread.addAll(context.inBands(table, index.space(), keys, Bands.ALL));
+      unread.addAll(context.reads().inBands(table, index.space(), keys, Bands.ALL));
     }
   }
 

@@ -51,14 +51,16 @@ final class IndexedRows implements UnaryOperator<byte[]> {
   static RowCursor cursor(
       StatementContext context, Table table, Index index, Entries entries, int[] columns) {
     if (index.holdsRows()) {
-      return context.cursor(table, entries, columns);
+      return context.reads().cursor(table, entries, columns);
     }
     IndexedRows fetch = new IndexedRows(context, table, columns);
-    return context.cursor(
-        table,
-        KeyRows.covers(table, index, columns) && context.tuning().allows(Shortcut.INDEX_ONLY)
-            ? new KeyRows(entries, table, index, columns, fetch)
-            : new Entries.Indexed(entries, fetch),
-        columns);
+    return context
+        .reads()
+        .cursor(
+            table,
+            KeyRows.covers(table, index, columns) && context.tuning().allows(Shortcut.INDEX_ONLY)
+                ? new KeyRows(entries, table, index, columns, fetch)
+                : new Entries.Indexed(entries, fetch),
+            columns);
   }
 }

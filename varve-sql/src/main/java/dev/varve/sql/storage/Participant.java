@@ -74,7 +74,7 @@ public interface Participant {
     return false;
   }
 
-  /// Does the slow part of [#commit] early. See [SqlTransaction#seal].
+  /// Does the slow part of [#commit] early. See [Sealing#seal].
   default void seal() {}
 
   /// Passes on what a prepared transaction must keep besides its write sets, or throws if that is

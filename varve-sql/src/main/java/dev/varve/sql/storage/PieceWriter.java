@@ -204,7 +204,7 @@ public final class PieceWriter {
         && !table.columns().get(column).isVirtual()) {
       PieceWriter writer = new PieceWriter(context.transaction, table, only);
       context.advance();
-      try (RowCursor rows = context.scan(table, only).withReferences()) {
+      try (RowCursor rows = context.reads().scan(table, only).withReferences()) {
         while (rows.next()) {
           if (rows.row()[0] instanceof PieceReference value) {
             writer.delete(value);

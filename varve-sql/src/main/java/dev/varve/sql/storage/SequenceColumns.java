@@ -79,9 +79,10 @@ public final class SequenceColumns {
     OptionalLong furthest = OptionalLong.empty();
     try (RowCursor rows =
         index == null
-            ? context.scan(table, columns)
-            : context.scan(
-                table, index, IndexRange.ALL, up != index.descending().getFirst(), columns)) {
+            ? context.reads().scan(table, columns)
+            : context
+                .reads()
+                .scan(table, index, IndexRange.ALL, up != index.descending().getFirst(), columns)) {
       while ((index == null || furthest.isEmpty()) && rows.next()) {
         if (rows.row()[0] instanceof Number number
             && isWithin(sequence, number)

@@ -4,10 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
-import dev.varve.kv.LimitException;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.SpillFile;
-import dev.varve.kv.WriteBatch;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -16,31 +14,21 @@ import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.commit.CommitGate;
-import dev.varve.sql.storage.row.PieceReference;
-import dev.varve.sql.tuning.Shortcut;
-import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.BulkSink;
-import dev.varve.sql.txn.Channels;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.txn.TransactionIds;
-import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Strict;
-import dev.varve.sql.type.WorkMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A SQL transaction: a snapshot, statements, tables and an optional schema change.
@@ -78,20 +66,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
-  /// Up to these sizes, a replica takes a batch whole, so that it need not be staged.
-  private static final int KEYED_WRITES_MAX = 128;
-
-  private static final int KEYED_BYTES_MAX = 256 << 10;
-
-  /// [#sealEarly] leaves at most this many writes to the commit.
-  private static final int UNSEALED_WRITES_MAX = 1024;
-
-  /// After so many stale runs a statement locks its tables, so that the next one is its last.
-  private static final int STALE_RUNS_MAX = 32;
-
-  /// With this many locks, it does that after the second.
-  private static final int LOCKS_OF_LARGE_STATEMENT = 1000;
-
   final SqlStore store;
   final Interrupts interrupts;
   final @Nullable ReadSet reads;
@@ -99,10 +73,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// The spaces to forget at the end: those created here, or after a commit those it dropped.
   Set<Space> obsolete = Set.of();
 
-  /// The spaces that it had used at the last [#sealEarly].
+  /// The spaces that it had used at the last [Sealing#sealEarly].
   Set<Space> sealedEarly = Set.of();
 
-  private boolean mayRestart = true;
+  boolean mayRestart = true;
 
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
@@ -150,8 +124,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private @Nullable ReadView view;
   @Nullable Instant now;
 
-  private @Nullable Signals signals;
-  private Channels.@Nullable Ticket ticket;
+  @Nullable Signals signals;
   private @Nullable List<LargeObjects.@Nullable Descriptor> descriptors;
   private List<String> exports = List.of();
   private boolean ended;
@@ -162,7 +135,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Whether a conflict has left it at that savepoint, where it accepts only a rollback.
   private boolean aborted;
 
-  private boolean submitted;
+  boolean submitted;
 
   /// The id, or 0 until one is needed.
   private long id;
@@ -176,7 +149,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   boolean retentionDue;
 
   /// The store's last sequence number when the transaction began to write.
-  private long writingSince;
+  long writingSince;
 
   SqlTransaction(SqlStore store, Isolation isolation, boolean readOnly, Interrupts interrupts) {
     super(interrupts, store.lockWaits, store.tuning);
@@ -256,18 +229,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return gate == null ? CommitGate.Intent.NONE : gate.intent();
   }
 
-  /// Returns whether an intent of the changes so far would need only their key locks.
-  public boolean mayPrepareKeys() {
-    return bulkWrites() == 0
-        && writeCount() <= KEYED_WRITES_MAX
-        && reserved() <= KEYED_BYTES_MAX
-        && sequences.isEmpty()
-        && !participants.any(Participant::hasChanges)
-        && TransactionCommit.followsFromKeys(this)
-        && store.tuning.allows(Shortcut.KEYED_INTENTS);
-  }
-
-  /// Returns whether such an intent may be stored on a full disk.
+  /// Returns whether its changes may be stored on a full disk.
   public boolean mayUseReserve() {
     return usesReserve || Removals.mayUseReserve(this, List.of());
   }
@@ -458,85 +420,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// changed after its snapshot, or a row that it cannot [test again][RowChanged]. The context is
   /// then closed, unless [StatementContext#keepOpen] was called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
-    Mark start =
-        point(
-            nesting.isActive() ? Participant.Point.NESTED_STATEMENT : Participant.Point.STATEMENT);
-    int notices = interrupts.notices().count();
-    AdvisoryLocks.Counts sessionLocks = locks.ofSession();
-    List<Runnable> keptLocks = Lazy.list();
-    try {
-      for (int staleRuns = 0; ; ) {
-        interrupts.check();
-        StatementContext context = new StatementContext(this, currentView().retain(), lastInsertId);
-        try {
-          T result =
-              WorkMeter.run(
-                  Strict.check(context.isStrict(), context::checkCancelled),
-                  () -> body.apply(context));
-          interrupts.observe(store.unsynced.lastBulk);
-          context.finish();
-          return result;
-        } catch (RuntimeException | Error e) {
-          context.close();
-          // Shards report their size, but not their locks.
-          boolean large =
-              context.stale
-                  && (lockCount() - start.locks() >= LOCKS_OF_LARGE_STATEMENT
-                      || participants.any(Participant::isLarge));
-          if (!recover(e, context, start)) {
-            throw e;
-          }
-          interrupts.notices().keep(notices);
-          keptLocks = Lazy.add(keptLocks, locks.restore(sessionLocks));
-          if (context.stale && ++staleRuns >= (large ? 2 : STALE_RUNS_MAX)) {
-            excludeWriters(context, start);
-          }
-        }
-      }
-    } finally {
-      for (int i = 0; i < keptLocks.size(); i++) {
-        keptLocks.get(i).run();
-      }
-    }
+    return StatementAttempts.run(this, lastInsertId, body);
   }
 
-  private void excludeWriters(StatementContext context, Mark start) {
-    try {
-      // The other writers may be waiting for these rows.
-      rollbackTo(start);
-      leaveDeputy();
-      tables.lockUsedAfter(start.statement());
-    } catch (RuntimeException e) {
-      context.stale = false;
-      if (!recover(e, context, start)) {
-        throw e;
-      }
-    }
-  }
-
-  /// Undoes a failed attempt, and returns whether to try again.
-  private boolean recover(Throwable failure, StatementContext context, Mark start) {
-    String code = failure instanceof SqlException e ? e.state().code() : "";
-    if (failure instanceof Restart || (context.stale && code.startsWith("2"))) {
-      if (!mayRestart) {
-        close();
-        throw new SqlException(
-            SqlState.SERIALIZATION_FAILURE,
-            "the schema or a shard's leader changed while rows were being copied; try again");
-      }
-      // The locks are kept, so the same rows cannot cause another restart.
-      undo(start, false);
-      return true;
-    }
-    if (code.startsWith("40") && !context.isNested()) {
-      abort();
-    } else {
-      rollbackTo(start);
-    }
-    return false;
-  }
-
-  private ReadView currentView() {
+  ReadView currentView() {
     if (view == null || !hasFixedSnapshot()) {
       ids = store.ids.state();
     }
@@ -604,7 +491,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return point(Participant.Point.SAVEPOINT);
   }
 
-  private Mark point(Participant.Point point) {
+  Mark point(Participant.Point point) {
     requireOpen();
 
     return new Mark(
@@ -749,7 +636,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         || participants.any(Participant::isLarge);
   }
 
-  private boolean reserves(double share) {
+  boolean reserves(double share) {
     return reserved() > 0 && reserved() > store.storage.store().options().memory().bytes() * share;
   }
 
@@ -789,54 +676,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
-  /// Returns whether [#seal] has work to do.
-  public boolean needsSeal() {
-    return (sink != null && sink.needsRuns())
-        || participants.any(Participant::needsSeal)
-        || isStaged();
-  }
-
-  /// Writes the bulk inserts and applies earlier staged commits as the commit would, so that no
-  /// other commit waits meanwhile. Only the commit or a rollback of the whole transaction may
-  /// follow.
-  public void seal() {
-    runDeferred();
-    boolean working = interrupts.setWorking(true);
-    try {
-      participants.forEach(Participant::seal);
-      if (sink != null && sink.needsRuns()) {
-        boolean stages = sink.prepare(this::drops);
-        boolean rejected = sink.areRunsRejected();
-        // If the other writes made the batch too large, the commit would stage the runs as well.
-        if (stages
-            || rejected
-            || (sink.adopts()
-                && (sink.hasPuts() || written().size() > KEYED_WRITES_MAX)
-                && isLarge())) {
-          sink.stage(spill(), rejected, readers > 0);
-        }
-      }
-      writeSets().stream()
-          .filter(WriteSet::hasStagedWrites)
-          .forEach(set -> store.staged.applyPending(set.space.space, interrupts));
-    } finally {
-      interrupts.setWorking(working);
-    }
-  }
-
-  /// Like [#seal], so that the commit is short, but more writes may follow. Nothing but the whole
-  /// transaction may be rolled back afterwards.
-  public void sealEarly() {
-    forbidRestarts();
-    sealedEarly = writeSets().stream().map(set -> set.space.space).collect(Collectors.toSet());
-    sealedEarly.forEach(space -> store.staged.applyPending(space, interrupts));
-    if (sink != null) {
-      sink.preferRuns();
-    }
-    seal();
-    if (written().size() > UNSEALED_WRITES_MAX && store.staged.isAvailable()) {
-      spill();
-    }
+  /// Returns the work that can precede the commit.
+  public Sealing sealing() {
+    return new Sealing(this);
   }
 
   /// Makes a statement that would run again end the transaction with 40001 instead.
@@ -847,143 +689,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Commits and waits for the store's durability level. The transaction ends even on failure.
   public void commit() {
     requireOpen();
-    boolean durable = false;
-    try {
-      // A procedure commits under its caller's check, which must not stop the commit halfway.
-      WorkMeter.runUnchecked(this::commitChanges);
-      if (ticket != null) {
-        // A message may speak of anything that the transaction has read.
-        store.observeAll(interrupts);
-        store.awaitDurable(interrupts);
-      }
-      durable = true;
-    } finally {
-      if (ticket != null) {
-        ticket.decide(durable);
-      }
-    }
-  }
-
-  private void takeTicket() {
-    if (signals != null) {
-      ticket = store.channels().ticket(signals, interrupts.activity());
-    }
-  }
-
-  private void commitChanges() {
-    CompletableFuture<Void> durable;
-    boolean working = interrupts.working;
-    interrupts.working = true;
-    try {
-      if (!hasChanges() && intent() == CommitGate.Intent.NONE) {
-        takeTicket();
-        succeeded = true;
-        return;
-      }
-      if (changedSchema != null) {
-        var _ = id();
-        SchemaCommit.prefetchDrops(store, changedSchema);
-      }
-      participants.forEach(Participant::prepare);
-      tables.prefetchSeries();
-      takeTicket();
-      durable = participants.commit(this::apply);
-    } catch (OutOfMemoryError e) {
-      if (!submitted) {
-        throw e;
-      }
-      durable = null;
-    } finally {
-      close();
-      interrupts.working = working;
-    }
-    if (durable == null) {
-      throw new SqlException(
-          SqlState.STATEMENT_COMPLETION_UNKNOWN,
-          "the heap ran out during the commit, which may or may not have taken effect");
-    }
-    try {
-      durable.join();
-    } catch (CompletionException e) {
-      throw new SqlException(
-          SqlState.IO_ERROR, "the commit may not be durable: " + e.getMessage(), e);
-    }
-    if (changedSchema != null) {
-      store.derivedIndexes.close(false);
-    }
-    if (recordedChanges) {
-      tables.reportChanges();
-    }
-    if (retentionDue || changedSchema != null) {
-      store.maintain();
-    }
-    if (changedSchema != null) {
-      store.features.forEach(Feature::schemaChanged);
-    }
-  }
-
-  private CompletableFuture<Void> apply() {
-    if (readers > 0 && reserves(0.5)) {
-      throw new SqlException(
-          SqlState.OUT_OF_MEMORY,
-          "uncommitted changes above half of the store's memory cannot commit while their"
-              + " transaction has an open result; the transaction was rolled back");
-    }
-
-    // The engines need not keep old values for this snapshot.
-    if (reads == null) {
-      releaseView();
-    }
-
-    boolean stages = (sink != null && sink.prepare(this::drops)) || isStaged();
-    // A batch cannot change the keys of the runs that it adopts.
-    stages |= !sealedEarly.isEmpty() && adoptsRuns() && !written().isEmpty();
-    stages |= gate == null && store.staged.sparesOthers(this, divisibleBytes(), writingSince);
-    if (intent() != CommitGate.Intent.KEYS) {
-      watchReads();
-    }
-    try {
-      if (stages) {
-        return commitStaged(false);
-      }
-      WriteBatch batch = participants.newBatch();
-      return new TransactionCommit(this, batch, addWrites(batch), null).run();
-    } catch (LimitException e) {
-      // Several batches may pass where one is too large, or changes too many leaves.
-      long divisible =
-          stages
-              ? 0
-              : bulkWrites()
-                  + written().stream().filter(node -> node.set.space != store.catalog()).count();
-      if ((divisible < 2 && !adoptsRuns())
-          || !store.staged.isAvailable()
-          || intent() == CommitGate.Intent.KEYS) {
-        throw e;
-      }
-      submitted = false;
-      return commitStaged(true);
-    }
-  }
-
-  /// @param all whether even the runs that could be adopted are staged
-  private CompletableFuture<Void> commitStaged(boolean all) {
-    Spill spill = spill();
-    if (sink != null) {
-      sink.stage(spill, all, readers > 0);
-    }
-    WriteBatch batch = participants.newBatch();
-    return store.staged.decide(this, keptForReaders(spill), batch, addWrites(batch));
+    new CommitSteps(this).run();
   }
 
   boolean adoptsRuns() {
     return sink != null && sink.adopts();
-  }
-
-  private boolean drops(Space space) {
-    return changedSchema != null
-        && changedSchema.catalog().onto(store.schema().catalog()).entries().stream()
-            .flatMap(entry -> entry.definition().spaces().stream())
-            .noneMatch(kept -> kept.equals(space) || PieceReference.spaceOf(kept).equals(space));
   }
 
   /// Open results read the sink's runs after the transaction has ended.
@@ -994,7 +704,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   /// Lets open results read the staged writes, which others may delete once the commit is decided.
-  private Spill keptForReaders(Spill spill) {
+  Spill keptForReaders(Spill spill) {
     if (readers > 0 && stagedWrites == null) {
       stagedWrites = store.storage.store().snapshot();
       spill.readAt(stagedWrites, writeSets());
@@ -1037,7 +747,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return submitted && intent() != CommitGate.Intent.NONE;
   }
 
-  private void releaseView() {
+  void releaseView() {
     if (view != null) {
       view.release();
       view = null;

@@ -2,7 +2,6 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.ByteSlice;
 import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Snapshot;
@@ -26,20 +25,15 @@ import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.identity.Identity;
-import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
 import dev.varve.sql.shard.ShardAccess;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.row.BandChoice;
-import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
-import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.MergedEntries;
 import dev.varve.sql.storage.row.PieceReference;
-import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.tuning.Shortcut;
@@ -54,11 +48,9 @@ import dev.varve.sql.type.SqlType;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +59,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -710,71 +701,21 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
         + (transaction.store.hasPieces(space) ? estimateBytes(PieceReference.spaceOf(space)) : 0);
   }
 
-  /// Estimates the number of committed rows in a range of an ordered index.
-  public long estimate(Table table, Index index, IndexRange range) {
-    KeyRange keys = Keys.range(table, index, range);
-    long count = 0;
-    for (KeyRange part :
-        keys == null ? List.<KeyRange>of() : inBands(table, index.space(), keys, Bands.ALL)) {
-      count += view.of(index.space()).estimate(part).count();
-    }
-    return count;
+  /// Returns the reader of tables' rows.
+  public TableReads reads() {
+    return new TableReads(this);
   }
 
-  /// [Expands][Bands#expand] a range for those bands of a mask in which a table can have rows here.
-  public List<KeyRange> inBands(Table table, Space space, KeyRange keys, int mask) {
-    // Elsewhere, a leader's log or a prepared transaction adds rows without noting their bands.
-    SpaceState state =
-        Bands.isAny(space, keys) && transaction.store.storage.link() != null
-            ? transaction.store.find(table.space())
-            : null;
-    return Bands.expand(
-        space,
-        keys,
-        state == null || transaction.validatesReads() ? mask : mask & state.usedBands());
-  }
-
-  /// Returns the chosen columns of the row with this primary key, or null.
-  public @Nullable Object @Nullable [] get(
-      Table table, @Nullable Object[] primaryKey, int[] columns) {
-    return get(table, primaryKey, columns, PieceReader.READS_ALL);
-  }
-
-  /// Likewise, but any value that is not null may replace a long one in the columns `onlyTested`.
-  public @Nullable Object @Nullable [] get(
-      Table table, @Nullable Object[] primaryKey, int[] columns, IntPredicate onlyTested) {
-    byte[] key = Keys.prefix(table, requireNonNull(table.primaryKey()), primaryKey);
-    return key == null ? null : get(table, key, columns, onlyTested);
-  }
-
-  /// Returns the chosen columns of the row with this row key, or null.
-  public @Nullable Object @Nullable [] get(Table table, byte[] key, int[] columns) {
-    return get(table, key, columns, PieceReader.READS_ALL);
-  }
-
-  private @Nullable Object @Nullable [] get(
-      Table table, byte[] key, int[] columns, IntPredicate onlyTested) {
-    byte[] stored = read(table.space(), key);
-    if (stored == null) {
-      return null;
-    }
+  /// Keeps a row that was read by its key for [#lastRead], if the statement writes.
+  void noteRead(byte[] key, byte[] stored) {
     if (!writers.isEmpty()) {
       lastKey = key;
       lastRow = stored;
     }
-    chargeScratch(2L * stored.length);
-    stored =
-        VirtualColumns.among(table, columns) ? VirtualColumns.fill(this, table, stored) : stored;
-    Object[] row = new Object[columns.length];
-    RowCodec.decode(table, new ByteSlice().wrap(stored), key, columns, row, 0);
-    if (RowCodec.hasReferences(stored)) {
-      new PieceReader(this, onlyTested).resolve(table, columns, row, 0);
-    }
-    return row;
   }
 
-  /// Returns the stored row that [#get] has just read with this key, or else null. It saves a
-  /// writer that has found the row unchanged from reading it again.
+  /// Returns the stored row that was just read with this key, or else null. It saves a writer that
+  /// has found the row unchanged from reading it again.
   public byte @Nullable [] lastRead(byte[] key) {
     return key == lastKey
             && onChange == OnChange.REPORT
@@ -811,80 +752,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return found;
   }
 
-  /// Counts a scan through an index, or for null of the whole table, and returns where to count its
-  /// rows.
-  public ScanCounts countScan(Table table, @Nullable Index index) {
-    ScanCounts counts = new LiveState(this).scans(table, index);
-    counts.scanned(transaction.interrupts.activity().recentMillis());
-    return counts;
-  }
-
-  /// Scans a whole stored table in primary key order, or band by band if it has bands.
-  public RowCursor scan(Table table, int[] columns) {
-
-    return cursor(table, entries(table.space(), Keys.all(table.space()), false), columns);
-  }
-
-  /// Scans a range of an ordered index. Rows with equal index values come in primary key order.
-  public RowCursor scan(
-      Table table, Index index, IndexRange range, boolean reverse, int[] columns) {
-    return scan(table, index, range, reverse, BandChoice.MERGED, columns);
-  }
-
-  /// Likewise with a choice of bands.
-  public RowCursor scan(
-      Table table,
-      Index index,
-      IndexRange range,
-      boolean reverse,
-      BandChoice bands,
-      int[] columns) {
-    KeyRange keys = Keys.range(table, index, range);
-    if (keys == null) {
-      return fetch(table, List.of(), columns);
-    }
-    return IndexedRows.cursor(
-        this, table, index, entries(table, index.space(), keys, reverse, bands), columns);
-  }
-
-  /// Scans one range after another.
-  public RowCursor scan(
-      Table table,
-      Index index,
-      Iterator<IndexRange> ranges,
-      boolean reverse,
-      BandChoice bands,
-      int[] columns) {
-    Supplier<@Nullable Entries> following =
-        () -> {
-          while (ranges.hasNext()) {
-            checkCancelled();
-            KeyRange keys = Keys.range(table, index, ranges.next());
-            if (keys != null) {
-              return entries(table, index.space(), keys, reverse, bands);
-            }
-          }
-          return null;
-        };
-    return IndexedRows.cursor(this, table, index, new Entries.Chained(following), columns);
-  }
-
   /// Returns the kind of an index that is not ordered.
   public IndexKind indexKind(Index index) {
     return transaction.store.indexKind(index);
-  }
-
-  /// Returns, once each, the rows that may satisfy `function(column, constants...)`.
-  public RowCursor search(
-      Table table, Index index, String function, @Nullable Object[] constants, int[] columns) {
-    if (transaction.store.findIndexKind(index.kind()) instanceof ScanningKind kind) {
-      return kind.scan(this, table, index, function, constants, columns);
-    }
-    if (Arrays.asList(constants).contains(null)) {
-      return scan(table, columns);
-    }
-    Set<byte[]> found = TermKeys.find(this, index, function, constants);
-    return found == null ? scan(table, columns) : fetch(table, found, columns);
   }
 
   /// A derived index knows its size. An engine goes by the number of keys, and such an index has
@@ -928,30 +798,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     }
   }
 
-  /// Reads rows whose keys came from an index.
-  public RowCursor fetch(Table table, Iterable<byte[]> keys, int[] columns) {
-    return cursor(table, new Entries.Listed(keys, new IndexedRows(this, table, columns)), columns);
-  }
-
-  public byte[] indexedRow(Table table, byte[] key) {
-    return IndexedRows.read(this, table, key, null);
-  }
-
-  public RowCursor cursor(Table table, Entries entries, int[] columns) {
-    assert !closed : "opened a cursor in a closed statement";
-    observe(table.space());
-    RowCursor cursor =
-        new RowCursor(
-            this,
-            table,
-            VirtualColumns.among(table, columns)
-                ? new VirtualColumns(this, table, entries)
-                : entries,
-            columns);
-    cursors = Lazy.add(cursors, cursor);
-    return cursor;
-  }
-
   /// Estimates the memory of the open scans' batches and segments.
   public long scanBytes() {
     long bytes = 0;
@@ -959,6 +805,12 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
       bytes += cursors.get(i).memoryBytes();
     }
     return bytes;
+  }
+
+  /// Has a cursor closed with this context at the latest.
+  void keep(RowCursor cursor) {
+    assert !closed : "opened a cursor in a closed statement";
+    cursors = Lazy.add(cursors, cursor);
   }
 
   void forget(RowCursor cursor) {
@@ -985,19 +837,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   public Entries entries(Space space, KeyRange range, boolean reverse) {
     transaction.noteRead(space, range);
     return untrackedEntries(space, range, reverse);
-  }
-
-  /// Returns the entries of a search in one of a table's spaces.
-  public Entries entries(
-      Table table, Space space, KeyRange range, boolean reverse, BandChoice bands) {
-    return Bands.isAny(space, range)
-        ? BandScans.of(
-            space,
-            inBands(table, space, range, bands.mask()),
-            reverse,
-            bands.sorted(),
-            part -> entries(space, part, reverse))
-        : entries(space, range, reverse);
   }
 
   public Entries untrackedEntries(Space space, KeyRange range, boolean reverse) {

@@ -124,7 +124,7 @@ public final class TableVerifier {
         table.finishedIndexes().stream().flatMap(index -> checkable(table, index)).toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];
-    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+    try (RowCursor cursor = context.reads().scan(table, table.allColumns())) {
       for (; cursor.next(); rows++) {
         Object[] row = cursor.row();
         for (int i = 0; i < expected.length; i++) {
@@ -164,7 +164,7 @@ public final class TableVerifier {
 
     Space space = PieceReference.spaceOf(table.space());
     long difference = 0;
-    try (RowCursor cursor = context.scan(table, columns).withReferences()) {
+    try (RowCursor cursor = context.reads().scan(table, columns).withReferences()) {
       while (cursor.next()) {
         List<@Nullable Object> values = new ArrayList<>(Arrays.asList(cursor.row()));
         if (!table.space().columnar()) {
@@ -238,7 +238,7 @@ public final class TableVerifier {
         stray++;
       }
     }
-    try (RowCursor cursor = context.scan(table, table.allColumns())) {
+    try (RowCursor cursor = context.reads().scan(table, table.allColumns())) {
       while (cursor.next()) {
         stray -= match(table, keys, cursor.key(), cursor.row());
       }

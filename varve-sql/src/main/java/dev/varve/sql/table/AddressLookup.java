@@ -30,7 +30,8 @@ public record AddressLookup(Table table) implements RowSource {
       public int read(ColumnVector[] into, int max) {
         int count = 0;
         for (long bytes = 0; count < max && bytes < TARGET_BYTES && rest.hasNext(); ) {
-          @Nullable Object[] row = request.statement().get(table, rest.next(), request.columns());
+          @Nullable Object[] row =
+              request.statement().reads().get(table, rest.next(), request.columns());
           bytes += row == null ? 0 : CursorRows.store(row, into, count++);
         }
         return count;

@@ -123,7 +123,7 @@ public record IndexRanges(
         rows >= statement.tuning().get(Threshold.ABANDONED_INDEX_ROWS)
             && ranges.stream()
                         .limit(8)
-                        .mapToLong(range -> statement.estimate(table, index, range))
+                        .mapToLong(range -> statement.reads().estimate(table, index, range))
                         .average()
                         .orElse(0)
                     * ranges.size()
@@ -162,6 +162,7 @@ public record IndexRanges(
         opened = ranges.size();
         return request
             .statement()
+            .reads()
             .scan(
                 table,
                 index,
@@ -173,6 +174,7 @@ public record IndexRanges(
       RowCursor cursor =
           request
               .statement()
+              .reads()
               .scan(
                   table,
                   index,
@@ -189,15 +191,14 @@ public record IndexRanges(
       return new SkippingRanges(
           (reverse ? heads.reversed() : heads)
               .stream()
-                  .map(
-                      head ->
-                          new IndexGroups(
-                              request.statement(),
-                              table,
-                              index,
-                              new IndexRange(head, bound(false), true, bound(true), true),
-                              skip.position + skip.width,
-                              reverse))
+                  .map(head ->
+                      new IndexGroups(
+                          request.statement(),
+                          table,
+                          index,
+                          new IndexRange(head, bound(false), true, bound(true), true),
+                          skip.position + skip.width,
+                          reverse))
                   .iterator(),
           ranges);
     }
@@ -217,7 +218,7 @@ public record IndexRanges(
       if (mayAbandon && !isAtEnd() && isLarge(request.statement(), ranges)) {
 
         abandoned = true;
-        continueWith(() -> request.statement().scan(table, request.columns()));
+        continueWith(() -> request.statement().reads().scan(table, request.columns()));
         count = super.read(into, max);
       }
       mayAbandon = false;
@@ -305,6 +306,6 @@ public record IndexRanges(
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, index);
+    return statement.reads().countScan(table, index);
   }
 }

@@ -12,15 +12,19 @@ public record IndexSearch(Table table, Index index, String function) implements 
     StatementContext statement = request.statement();
     return new CursorRows(
         statement.derivedKind(index.kind()) == null
-            ? statement.search(table, index, function, request.operands(), request.columns())
-            : statement.fetch(
-                table,
-                () -> statement.derived(table, index).matching(request.operands()),
-                request.columns()));
+            ? statement
+                .reads()
+                .search(table, index, function, request.operands(), request.columns())
+            : statement
+                .reads()
+                .fetch(
+                    table,
+                    () -> statement.derived(table, index).matching(request.operands()),
+                    request.columns()));
   }
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, index);
+    return statement.reads().countScan(table, index);
   }
 }

@@ -32,6 +32,6 @@ public record InvertedSearch(Table table, Index index, List<Probe> probes) imple
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, index);
+    return statement.reads().countScan(table, index);
   }
 }

@@ -27,7 +27,10 @@ public record KeyLookup(Table table) implements RowSource {
         @Nullable Object[] row =
             done
                 ? null
-                : request.statement().get(table, request.operands(), request.columns(), onlyTested);
+                : request
+                    .statement()
+                    .reads()
+                    .get(table, request.operands(), request.columns(), onlyTested);
         done = true;
         for (int i = 0; row != null && i < into.length; i++) {
           into[i].set(0, row[i]);
@@ -39,6 +42,6 @@ public record KeyLookup(Table table) implements RowSource {
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, table.primaryKey());
+    return statement.reads().countScan(table, table.primaryKey());
   }
 }

@@ -34,7 +34,9 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
     if (times == null) {
       IndexRange rest = new IndexRange(new Object[0], earliest, true, null, false);
       return new CursorRows(
-          statement.scan(table, byTime, rest, false, BandChoice.UNSORTED, request.columns()));
+          statement
+              .reads()
+              .scan(table, byTime, rest, false, BandChoice.UNSORTED, request.columns()));
     }
     CursorRows rows =
         new CursorRows(null) {
@@ -43,13 +45,15 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
             Map.Entry<Long, Integer> time = times.pollFirstEntry();
             return time == null
                 ? null
-                : statement.scan(
-                    table,
-                    byTime,
-                    IndexRange.equalTo(type.fromLong(time.getKey())),
-                    false,
-                    new BandChoice(time.getValue(), true),
-                    request.columns());
+                : statement
+                    .reads()
+                    .scan(
+                        table,
+                        byTime,
+                        IndexRange.equalTo(type.fromLong(time.getKey())),
+                        false,
+                        new BandChoice(time.getValue(), true),
+                        request.columns());
           }
         };
     rows.continueWith(rows::following);
@@ -58,6 +62,6 @@ public record NewestRows(Table table, List<Integer> group) implements RowSource 
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, null);
+    return statement.reads().countScan(table, null);
   }
 }

@@ -19,7 +19,7 @@ public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements R
 
   @Override
   public Rows open(Request request) {
-    RowCursor cursor = request.statement().scan(table, request.columns());
+    RowCursor cursor = request.statement().reads().scan(table, request.columns());
     if (!zones.isEmpty()) {
       cursor.narrow(bounds(request));
     }
@@ -38,6 +38,6 @@ public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements R
 
   @Override
   public ScanCounts count(StatementContext statement) {
-    return statement.countScan(table, null);
+    return statement.reads().countScan(table, null);
   }
 }

@@ -189,6 +189,11 @@ public abstract class Transaction {
     }
   }
 
+  /// Returns the sink, or null unless the transaction has written much.
+  public final @Nullable BulkSink sink() {
+    return sink;
+  }
+
   /// Returns whether the sink has rows.
   public final boolean hasBulkRows() {
     return sink != null && sink.hasRows();
@@ -225,7 +230,7 @@ public abstract class Transaction {
   }
 
   /// Moves the writes and locks to the staging keyspace, except for those of the catalog.
-  protected final Spill spill() {
+  public final Spill spill() {
     Spill target = spill == null ? newSpill() : spill;
     spill = target;
     List<WriteSet> staged =
@@ -287,7 +292,7 @@ public abstract class Transaction {
   }
 
   /// Returns the position of the next write.
-  protected final long writeCount() {
+  public final long writeCount() {
     return firstWrite + written.size();
   }
 
@@ -422,12 +427,12 @@ public abstract class Transaction {
   }
 
   /// Returns the size of the writes and locks in memory, without the largest value.
-  protected final long divisibleBytes() {
+  public final long divisibleBytes() {
     return held - largest;
   }
 
   /// Returns the memory taken from the budget.
-  protected final long reserved() {
+  public final long reserved() {
     return reserved;
   }
 
@@ -443,7 +448,7 @@ public abstract class Transaction {
 
   /// Adds the writes to a batch, except for those of columnar spaces, whose stored form differs.
   /// Returns the greatest key written in each space.
-  protected final List<WriteSet.Node> addWrites(WriteBatch batch) {
+  public final List<WriteSet.Node> addWrites(WriteBatch batch) {
     List<WriteSet.Node> lastWrites = new ArrayList<>();
     if (sink != null) {
       sink.addTo(batch, Math.min(held, sink.memoryBytes()) / 2 + 4096, lastWrites);

@@ -153,8 +153,14 @@ class EncodingTest {
       new ColumnVector(SqlType.INTEGER, 99), new ColumnVector(table.columns().getFirst().type(), 99)
     };
     try (RowCursor cursor =
-        context.scan(
-            table, index, equality ? IndexRange.equalTo(low) : range, reverse, new int[] {2, 0})) {
+        context
+            .reads()
+            .scan(
+                table,
+                index,
+                equality ? IndexRange.equalTo(low) : range,
+                reverse,
+                new int[] {2, 0})) {
       for (int count; (count = cursor.nextBatch(batch, 99)) > 0; ) {
         for (int i = 0; i < count; i++) {
           actual.add(batch[1].get(i));

@@ -34,7 +34,8 @@ final class DevicePosition {
     int width = table.columns().size();
     int[] columns =
         IntStream.rangeClosed(0, width).map(i -> i < width ? i : Table.ROW_KEY).toArray();
-    @Nullable Object[] stored = context.get(table, new Object[] {device, tableName}, columns);
+    @Nullable Object[] stored =
+        context.reads().get(table, new Object[] {device, tableName}, columns);
     key = stored == null ? null : (byte[]) stored[width];
     row = stored == null ? new Object[width] : Arrays.copyOf(stored, width);
     if (stored == null) {

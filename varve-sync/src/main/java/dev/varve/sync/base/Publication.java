@@ -91,7 +91,7 @@ record Publication(Address address, String condition, String meaning) {
     @Nullable Object[] row =
         SqlNames.find(caller.schema(), Registry.SCHEMA, TABLE) == null
             ? null
-            : caller.get(Registry.table(caller, TABLE), key, new int[] {0, 3, 4});
+            : caller.reads().get(Registry.table(caller, TABLE), key, new int[] {0, 3, 4});
     if (row == null
         || !(caller.caller().isAdministrator()
             || (user.equals(row[0]) && Registry.isMember(caller.rights(), user)))) {

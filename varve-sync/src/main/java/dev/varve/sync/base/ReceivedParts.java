@@ -58,7 +58,9 @@ final class ReceivedParts {
   private static byte[] join(
       StatementContext caller, StatementContext context, Shape shape, long count, byte[] last) {
     @Nullable Object[] first =
-        context.get(table(context), new Object[] {shape.device(), shape.name(), 0L}, new int[] {3});
+        context
+            .reads()
+            .get(table(context), new Object[] {shape.device(), shape.name(), 0L}, new int[] {3});
     long size =
         count * (first == null ? 0 : StreamedBytes.length(requireNonNull(first[0]))) + last.length;
     caller.charge(size);
@@ -84,12 +86,15 @@ final class ReceivedParts {
     Table table = table(context);
     int count = 0;
     try (RowCursor rows =
-        context.scan(
-            table,
-            requireNonNull(table.primaryKey()),
-            new IndexRange(new Object[] {shape.device(), shape.name()}, from, true, null, false),
-            false,
-            new int[] {3})) {
+        context
+            .reads()
+            .scan(
+                table,
+                requireNonNull(table.primaryKey()),
+                new IndexRange(
+                    new Object[] {shape.device(), shape.name()}, from, true, null, false),
+                false,
+                new int[] {3})) {
       for (; rows.next(); count++) {
         action.accept(requireNonNull(rows.row()[0]));
         var _ = TableWriter.of(context, table).delete(rows.key());

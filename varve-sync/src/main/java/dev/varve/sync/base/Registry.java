@@ -75,7 +75,7 @@ record Registry(Statements statements) {
     Object[] key = {user, shape.device(), shape.name()};
     if (!isInstalled()
         || !isMember(caller.rights(), user)
-        || (statements.run(c -> c.get(table(c, "grants"), key, new int[0]) == null)
+        || (statements.run(c -> c.reads().get(table(c, "grants"), key, new int[0]) == null)
             && !isGrantedByPattern(user, shape))) {
       throw new SqlException(
           SqlState.INSUFFICIENT_PRIVILEGE,
@@ -115,12 +115,14 @@ record Registry(Statements statements) {
       Table table = table(context, name);
       Set<String> names = new HashSet<>();
       try (RowCursor rows =
-          context.scan(
-              table,
-              requireNonNull(table.primaryKey()),
-              new IndexRange(prefix, null, false, null, false),
-              false,
-              new int[] {0, 2})) {
+          context
+              .reads()
+              .scan(
+                  table,
+                  requireNonNull(table.primaryKey()),
+                  new IndexRange(prefix, null, false, null, false),
+                  false,
+                  new int[] {0, 2})) {
         while (rows.next()) {
           @Nullable Object[] row = rows.row();
           if (user.equals(row[0])) {

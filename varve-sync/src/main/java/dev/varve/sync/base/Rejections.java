@@ -58,7 +58,7 @@ final class Rejections {
   private RowCursor scan(long from, int... columns) {
     Object[] owner = {shape.device(), shape.name()};
     IndexRange range = new IndexRange(owner, from, true, null, false);
-    return context.scan(table, requireNonNull(table.primaryKey()), range, false, columns);
+    return context.reads().scan(table, requireNonNull(table.primaryKey()), range, false, columns);
   }
 
   RejectedRows report() {
@@ -98,7 +98,9 @@ final class Rejections {
 
   private @Nullable Object find(long id, int column) {
     @Nullable Object[] found =
-        context.get(table, new Object[] {shape.device(), shape.name(), id}, new int[] {column});
+        context
+            .reads()
+            .get(table, new Object[] {shape.device(), shape.name(), id}, new int[] {column});
     return found == null ? null : found[0];
   }
 

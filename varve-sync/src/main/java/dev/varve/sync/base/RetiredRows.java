@@ -36,16 +36,21 @@ final class RetiredRows {
   private RowCursor scan() {
     Object[] owner = {shape.device(), shape.name()};
     IndexRange range = new IndexRange(owner, Long.MIN_VALUE, true, null, false);
-    return context.scan(
-        table, requireNonNull(table.primaryKey()), range, false, new int[] {GENERATION});
+    return context
+        .reads()
+        .scan(table, requireNonNull(table.primaryKey()), range, false, new int[] {GENERATION});
   }
 
   private byte @Nullable [] find(long id) {
     @Nullable Object[] found =
         empty
             ? null
-            : context.get(
-                table, new Object[] {shape.device(), shape.name(), id}, new int[] {Table.ROW_KEY});
+            : context
+                .reads()
+                .get(
+                    table,
+                    new Object[] {shape.device(), shape.name(), id},
+                    new int[] {Table.ROW_KEY});
     return found == null ? null : (byte[]) found[0];
   }
 

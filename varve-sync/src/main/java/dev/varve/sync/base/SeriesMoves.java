@@ -40,10 +40,14 @@ final class SeriesMoves {
       @Nullable Object[] row =
           identity == null
               ? null
-              : context.get(
-                  table,
-                  new Object[] {shape.device(), shape.name(), identity.syncId, identity.firstTime},
-                  columns);
+              : context
+                  .reads()
+                  .get(
+                      table,
+                      new Object[] {
+                        shape.device(), shape.name(), identity.syncId, identity.firstTime
+                      },
+                      columns);
       if (identity != null && row != null) {
         context.charge(MOVE_BYTES);
         moves.put(

@@ -80,10 +80,12 @@ final class SeriesPlaces {
   private Block read(StatementContext context, long number) {
     context.charge(BLOCK_BYTES);
     @Nullable Object[] row =
-        context.get(
-            Registry.table(context, TABLE),
-            new Object[] {shape.device(), shape.name(), number},
-            new int[] {Table.ROW_KEY, 3, 4, 5});
+        context
+            .reads()
+            .get(
+                Registry.table(context, TABLE),
+                new Object[] {shape.device(), shape.name(), number},
+                new int[] {Table.ROW_KEY, 3, 4, 5});
     Block block = new Block();
     if (row == null) {
       block.absent.set(0, BLOCK_IDS);

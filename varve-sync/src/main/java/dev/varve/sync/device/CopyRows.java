@@ -121,7 +121,7 @@ final class CopyRows {
     List<@Nullable Object[]> inserts = new ArrayList<>();
     for (Change change : changes) {
       context.checkCancelled();
-      @Nullable Object[] found = context.get(table, change.key.values().toArray(), rowKey);
+      @Nullable Object[] found = context.reads().get(table, change.key.values().toArray(), rowKey);
       if (found != null && found[0] instanceof byte[] key) {
         var _ =
             change.row == null
@@ -129,7 +129,8 @@ final class CopyRows {
                 : writer.update(
                     key,
                     filled(
-                        requireNonNull(context.get(table, key, table.allColumns())), change.row));
+                        requireNonNull(context.reads().get(table, key, table.allColumns())),
+                        change.row));
       } else if (change.row != null) {
         inserts.add(change.row);
       }
@@ -154,7 +155,8 @@ final class CopyRows {
   }
 
   private boolean isApplied(StatementContext context, Change change) {
-    @Nullable Object[] stored = context.get(table, change.key.values().toArray(), positions);
+    @Nullable Object[] stored =
+        context.reads().get(table, change.key.values().toArray(), positions);
     return change.row == null
         ? stored == null
         : stored != null && format.hash(stored) == format.hash(change.row);

@@ -51,13 +51,15 @@ final class RowFinder {
     int[] columns = table.allColumns();
     try (RowCursor rows =
         best == null
-            ? context.scan(table, columns)
-            : context.scan(
-                table,
-                best,
-                IndexRange.equalTo(Keys.pick(wanted, best.columns().subList(0, covered(best)))),
-                false,
-                columns)) {
+            ? context.reads().scan(table, columns)
+            : context
+                .reads()
+                .scan(
+                    table,
+                    best,
+                    IndexRange.equalTo(Keys.pick(wanted, best.columns().subList(0, covered(best)))),
+                    false,
+                    columns)) {
       rows.withReferences();
       while (rows.next()) {
         @Nullable Object[] row = rows.row();
@@ -90,7 +92,7 @@ final class RowFinder {
     }
     return Long.MAX_VALUE
         - 1
-        - context.estimate(table, index, IndexRange.equalTo(Keys.pick(wanted, leading)));
+        - context.reads().estimate(table, index, IndexRange.equalTo(Keys.pick(wanted, leading)));
   }
 
   /// Searches all partitions, unless the values decide the partition key.

@@ -42,7 +42,7 @@ final class CombinedScan extends Operator {
       fallback.open(expectedRows);
     } else {
       keys.sort(Arrays::compareUnsigned);
-      cursor = statement.fetch(table, keys, columns);
+      cursor = statement.reads().fetch(table, keys, columns);
     }
   }
 

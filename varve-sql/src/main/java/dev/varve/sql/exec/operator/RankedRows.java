@@ -105,7 +105,8 @@ final class RankedRows {
 
   /// Makes a row the current one, and returns whether it exists.
   boolean read(byte[] rowKey) {
-    try (RowCursor cursor = environment.statement().fetch(table, List.of(rowKey), columns)) {
+    try (RowCursor cursor =
+        environment.statement().reads().fetch(table, List.of(rowKey), columns)) {
       if (!cursor.next()) {
         return false;
       }

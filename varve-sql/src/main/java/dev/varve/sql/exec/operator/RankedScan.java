@@ -158,7 +158,7 @@ final class RankedScan extends Operator {
       if (values[0] == null) {
         return null;
       }
-      statement.countScan(table, ranking.index());
+      statement.reads().countScan(table, ranking.index());
       return statement.derived(table, ranking.index()).rank(values, (int) expected);
     }
 

@@ -51,6 +51,7 @@ final class RowFetch extends Operator.Pipe {
       cursor =
           environment
               .statement()
+              .reads()
               .fetch(
                   table,
                   IntStream.range(0, keys.size)

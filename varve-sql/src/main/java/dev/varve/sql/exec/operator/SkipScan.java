@@ -56,7 +56,7 @@ final class SkipScan extends Operator {
 
   @Override
   public void open(long expectedRows) {
-    environment.statement().countScan(table, range.index());
+    environment.statement().reads().countScan(table, range.index());
     values = Evaluator.values(operands);
     groups =
         Arrays.asList(values).contains(null)
@@ -111,7 +111,7 @@ final class SkipScan extends Operator {
     boolean reverse = needsValue && range.reverse();
     @Nullable Object[] tied = null;
     try (RowCursor cursor =
-        environment.statement().scan(table, range.index(), rows, reverse, columns)) {
+        environment.statement().reads().scan(table, range.index(), rows, reverse, columns)) {
       while (tied == null && cursor.next()) {
         @Nullable Object[] row = cursor.row();
         candidate.clear().appendValues(row);

@@ -238,7 +238,7 @@ sealed class SourceScan extends Operator {
     Column ranked = table.columns().get(columns[column]);
     Comparator<Object> order = Values::compare;
     PriorityQueue<Object> best = new PriorityQueue<>(greatest ? order : order.reversed());
-    try (RowCursor cursor = statement.scan(table, new int[0])) {
+    try (RowCursor cursor = statement.reads().scan(table, new int[0])) {
       cursor.summarize(segment -> {
         Object extreme = segment.extreme(ranked, greatest);
         if (extreme != null && best.add(extreme) && best.size() > count) {

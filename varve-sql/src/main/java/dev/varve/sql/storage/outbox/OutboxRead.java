@@ -152,7 +152,9 @@ final class OutboxRead {
     SeriesKey last = part.to();
     KeyRange keys = part.keys(context.view().series(table.space()).rowPrefix);
     try (RowCursor rows =
-        context.cursor(table, context.entries(table.space(), keys, false), table.allColumns())) {
+        context
+            .reads()
+            .cursor(table, context.entries(table.space(), keys, false), table.allColumns())) {
       while (rows.next()) {
         byte[] key = rows.key();
         if (part.hasId(SeriesKey.of(key).id())) {
@@ -207,7 +209,7 @@ final class OutboxRead {
       deletions.put(ByteBuffer.wrap(key), mark);
       return;
     }
-    @Nullable Object[] row = context.get(table, rowKey, table.allColumns());
+    @Nullable Object[] row = context.reads().get(table, rowKey, table.allColumns());
     if (row != null && selects(row)) {
       add(Action.STORE, syncId, rowKey, row);
     } else if (row != null && mark.kind() == Mark.CHANGED) {

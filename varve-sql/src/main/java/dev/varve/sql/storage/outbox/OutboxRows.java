@@ -44,7 +44,7 @@ public final class OutboxRows {
 
   /// Returns the time of a time series' first row, or the greatest long if it has none.
   static long oldest(StatementContext context, Table table) {
-    try (RowCursor rows = context.scan(table, new int[] {table.timeColumn()})) {
+    try (RowCursor rows = context.reads().scan(table, new int[] {table.timeColumn()})) {
       return rows.next() ? SeriesKey.of(rows.key()).time() : Long.MAX_VALUE;
     }
   }

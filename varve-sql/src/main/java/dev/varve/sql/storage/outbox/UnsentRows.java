@@ -63,7 +63,7 @@ final class UnsentRows implements Backlog {
       if (filter == null) {
         return true;
       }
-      @Nullable Object[] row = requireNonNull(context.get(table, key, table.allColumns()));
+      @Nullable Object[] row = requireNonNull(context.reads().get(table, key, table.allColumns()));
       return filter.evaluate(context, row) instanceof Boolean selected && selected;
     } catch (SqlException _) {
       return true;

@@ -67,7 +67,7 @@ final class BranchCommit implements CommitRound.Effects {
       commitLocally();
       return durable;
     }
-    transaction.seal();
+    transaction.sealing().seal();
     branches.onEach(
         branches.having(ShardMessage.UNSEALED),
         branch -> branch.step(ShardMessage.SEAL),

@@ -54,7 +54,7 @@ public final class PlacedRows {
   /// Returns the key of the row with a primary key, or null.
   public byte @Nullable [] find(@Nullable Object[] primaryKey) {
     if (shard == ShardAccess.LOCAL) {
-      @Nullable Object[] found = context.get(table, primaryKey, new int[] {Table.ROW_KEY});
+      @Nullable Object[] found = context.reads().get(table, primaryKey, new int[] {Table.ROW_KEY});
       return found == null ? null : (byte[]) found[0];
     }
     ask(RowOperation.FIND).values(primaryKey);
@@ -64,7 +64,7 @@ public final class PlacedRows {
   /// Returns all columns of a row that exists.
   public @Nullable Object[] get(byte[] key) {
     if (shard == ShardAccess.LOCAL) {
-      return requireNonNull(context.get(table, key, table.allColumns()));
+      return requireNonNull(context.reads().get(table, key, table.allColumns()));
     }
     RemoteRows.of(context).add(key, RowOperation.GET, table);
     return reply().values();
@@ -105,12 +105,14 @@ public final class PlacedRows {
       @Nullable Object last,
       boolean reverse,
       int[] columns) {
-    return context.scan(
-        table,
-        table.accessPaths().getFirst(),
-        new IndexRange(new Object[0], first, true, last, true),
-        reverse,
-        columns);
+    return context
+        .reads()
+        .scan(
+            table,
+            table.accessPaths().getFirst(),
+            new IndexRange(new Object[0], first, true, last, true),
+            reverse,
+            columns);
   }
 
   private final class RemoteScan implements Scan {

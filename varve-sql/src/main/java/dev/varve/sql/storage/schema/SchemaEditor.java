@@ -513,7 +513,7 @@ public final class SchemaEditor {
         () -> {
           RowBatches batches = new RowBatches(context, rows, true);
           context.advance();
-          try (RowCursor cursor = context.scan(from, batches.indexed)) {
+          try (RowCursor cursor = context.reads().scan(from, batches.indexed)) {
             batches.copy(cursor);
           }
         });
@@ -535,7 +535,7 @@ public final class SchemaEditor {
     excludeWriters();
     repeat(RowOperation.VALIDATE_NOT_NULL, table, out -> out.number(position));
     context.advance();
-    try (RowCursor cursor = context.scan(table, new int[] {position}).withReferences()) {
+    try (RowCursor cursor = context.reads().scan(table, new int[] {position}).withReferences()) {
       while (cursor.next()) {
         if (cursor.row()[0] == null) {
           throw new Violations(context, table).existingNull(table.columns().get(position));
@@ -627,7 +627,7 @@ public final class SchemaEditor {
     Task task = new Task("ALTER TABLE", table.id(), 0, "processing rows", context.rowCount(table));
     transaction.session().activity().task(task);
     transaction.nesting().beginScan(table);
-    try (RowCursor cursor = context.scan(table, table.allColumns()).withReferences()) {
+    try (RowCursor cursor = context.reads().scan(table, table.allColumns()).withReferences()) {
       while (cursor.next()) {
         Object[] row = cursor.row();
         context.pieces().stream(table, row);

@@ -47,7 +47,7 @@ public final class ShardSchema {
     for (Table table : catalog.distributed()) {
       if (Distribution.isReference(table)) {
         new SchemaEditor(context).lock(table);
-        try (RowCursor rows = context.scan(table, table.storedColumns())) {
+        try (RowCursor rows = context.reads().scan(table, table.storedColumns())) {
           while (rows.next()) {
             remote
                 .add(shard, RowOperation.PUT, table.id())
@@ -190,7 +190,7 @@ public final class ShardSchema {
     Table table = context.schema().findTable(old.id());
     if (table != null && Distribution.isReference(table) && table.space().equals(old.space())) {
       TableRows rows = context.transaction().rows(table, context.schema());
-      try (RowCursor cursor = context.scan(table, table.storedColumns())) {
+      try (RowCursor cursor = context.reads().scan(table, table.storedColumns())) {
         while (cursor.next()) {
           rows.remove(
               context,

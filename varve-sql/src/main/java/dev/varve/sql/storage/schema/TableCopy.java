@@ -33,7 +33,7 @@ public record TableCopy(StatementContext context, SchemaEditor editor, Renumberi
       return;
     }
 
-    try (RowCursor cursor = snapshot.scan(from, from.storedColumns())) {
+    try (RowCursor cursor = snapshot.reads().scan(from, from.storedColumns())) {
       if (cursor.next()) {
         editor.runAs(
             editor.schema().entry(to.id()).grants().owner(),

@@ -105,16 +105,16 @@ public final class TermSearch {
     Node root = group(required.size(), required);
     long rows = context.rowCount(table);
     if (root == null || (rows >= LARGE_TABLE && root.rows() > rows / 4)) {
-      return context.scan(table, columns);
+      return context.reads().scan(table, columns);
     }
     Found found = null;
     try {
       Postings postings = postings(root);
       if (bytesLeft < 0) {
-        return context.scan(table, columns);
+        return context.reads().scan(table, columns);
       }
       found = new Found(postings);
-      return context.cursor(table, found, columns);
+      return context.reads().cursor(table, found, columns);
     } finally {
       if (found == null) {
         cursors.forEach(Postings::close);
@@ -175,7 +175,7 @@ public final class TermSearch {
 
     @Override
     public ByteSlice value() {
-      return new ByteSlice().wrap(context.indexedRow(table, key()));
+      return new ByteSlice().wrap(context.reads().indexedRow(table, key()));
     }
 
     @Override

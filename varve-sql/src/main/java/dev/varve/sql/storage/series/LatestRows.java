@@ -193,13 +193,13 @@ public final class LatestRows {
           KeyRange.closed(
               new SeriesKey(ranges.low(i), 0).bytes(prefix),
               new SeriesKey(ranges.high(i), Long.MAX_VALUE - 1).bytes(prefix));
-      parts.addAll(context.inBands(table, table.space(), keys, Bands.ALL));
+      parts.addAll(context.reads().inBands(table, table.space(), keys, Bands.ALL));
     }
     long read = 0;
     for (KeyRange keys : parts) {
       int band = Bands.ofKey(table.space(), requireNonNull(keys.from()));
       try (RowCursor rows =
-          context.cursor(table, context.entries(table.space(), keys, false), columns)) {
+          context.reads().cursor(table, context.entries(table.space(), keys, false), columns)) {
         for (int count;
             times.size() <= GROUPS_MAX && (count = rows.nextBatch(batch, BATCH_ROWS)) > 0;
             read += count) {

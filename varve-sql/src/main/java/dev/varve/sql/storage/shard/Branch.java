@@ -304,10 +304,10 @@ final class Branch {
     }
     int rowLocks = transaction.lockCount() > 0 ? ShardMessage.ROW_LOCKS : 0;
     int keyed =
-        (transaction.hasChanges() || rowLocks != 0) && transaction.mayPrepareKeys()
+        (transaction.hasChanges() || rowLocks != 0) && transaction.sealing().mayPrepareKeys()
             ? ShardMessage.KEYED
             : 0;
-    int unsealed = transaction.needsSeal() ? ShardMessage.UNSEALED : 0;
+    int unsealed = transaction.sealing().needsSeal() ? ShardMessage.UNSEALED : 0;
     return flags | rowLocks | keyed | unsealed | stale | ShardMessage.LIVE;
   }
 
@@ -336,7 +336,7 @@ final class Branch {
       case ShardMessage.SEAL -> {
         keepResults();
         catchUp();
-        transaction.seal();
+        transaction.sealing().seal();
       }
       case ShardMessage.VALIDATE -> {
         excludeDeputies();

@@ -80,7 +80,7 @@ final class RowTransfer {
       cursor = null;
       left.clear(0, slot + 1);
       try (RowCursor entries =
-          context.scan(table, index, range(slot, slot + 1), false, new int[0])) {
+          context.reads().scan(table, index, range(slot, slot + 1), false, new int[0])) {
         while (entries.next()) {
           sizes.addRow(slot, rowBytes, false);
         }
@@ -166,8 +166,8 @@ final class RowTransfer {
       int[] columns = {column};
       cursor =
           index == null
-              ? context.scan(table, columns)
-              : context.scan(table, index, range(first, nextSlot), false, columns);
+              ? context.reads().scan(table, columns)
+              : context.reads().scan(table, index, range(first, nextSlot), false, columns);
       cursor.skipSegments(skipsSegment);
     }
     return true;

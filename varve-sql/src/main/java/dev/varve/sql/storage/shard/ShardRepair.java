@@ -111,7 +111,7 @@ public final class ShardRepair {
     run(context -> {
       RowCodec codec = new RowCodec();
       int[] stored = table.storedColumns();
-      try (RowCursor cursor = context.scan(table, stored)) {
+      try (RowCursor cursor = context.reads().scan(table, stored)) {
         for (boolean more = cursor.next(); more; ) {
           List<@Nullable Object[]> rows = new ArrayList<>();
           for (int bytes = 0; more && bytes < BATCH_BYTES && rows.size() < BATCH_ROWS; ) {

@@ -75,7 +75,7 @@ public final class ShardRows {
           RowTransfer.declareMove(context);
           Arrival.apply(context, Departure.Page.read(in));
         }
-        case SEAL_EARLY -> context.transaction().sealEarly();
+        case SEAL_EARLY -> context.transaction().sealing().sealEarly();
         case VERIFY -> ShardVerifier.answer(context, in, out);
         case SETTLE -> context.advance();
         case EXPECT_PARENTS -> context.expectSeveralChanges();
@@ -194,7 +194,7 @@ public final class ShardRows {
   private void scan(Table table, Table current) {
     var _ = new SchemaEditor(context).lock(current);
     context.advance();
-    start(context.scan(table, table.allColumns()), table);
+    start(context.reads().scan(table, table.allColumns()), table);
   }
 
   private void start(@Nullable RowCursor rows, @Nullable Table stored) {
@@ -220,12 +220,10 @@ public final class ShardRows {
   }
 
   private Table decodeTable(byte[] entry) {
-    return MessageReader.decoding(
-        () ->
-            (Table)
-                EntryCodec.decode(
-                        entry, oid -> UserTypes.find(oid, context.schema().catalog()::find))
-                    .definition());
+    return MessageReader.decoding(() ->
+        (Table)
+            EntryCodec.decode(entry, oid -> UserTypes.find(oid, context.schema().catalog()::find))
+                .definition());
   }
 
   private RowRules rules(Table table) {

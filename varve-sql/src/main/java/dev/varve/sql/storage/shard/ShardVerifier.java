@@ -105,7 +105,7 @@ public final class ShardVerifier {
     for (Table table : context.schema().catalog().distributed()) {
       if (Distribution.of(table) instanceof Distribution(int column)) {
         long count = 0;
-        try (RowCursor rows = context.scan(table, new int[] {column})) {
+        try (RowCursor rows = context.reads().scan(table, new int[] {column})) {
           while (rows.next()) {
             count += slots.get(HashSlots.of(requireNonNull(rows.row()[0]))) ? 0 : 1;
           }
@@ -126,7 +126,7 @@ public final class ShardVerifier {
   private static long checksum(StatementContext context, Table table) {
     RowCodec codec = new RowCodec();
     long sum = 0;
-    try (RowCursor rows = context.scan(table, table.storedColumns())) {
+    try (RowCursor rows = context.reads().scan(table, table.storedColumns())) {
       while (rows.next()) {
         sum += Keys.hash(0, codec.encode(table, RowCodec.decode(table, rows.stored()), true));
       }

@@ -144,7 +144,8 @@ final class NearestRows implements Entries {
 
   private Object value(SpatialCursor cursor) {
     @Nullable Object[] value = new Object[1];
-    ByteSlice row = new ByteSlice().wrap(context.indexedRow(table, cursor.rowKey().toArray()));
+    ByteSlice row =
+        new ByteSlice().wrap(context.reads().indexedRow(table, cursor.rowKey().toArray()));
     int[] column = {index.columns().getFirst()};
     RowCodec.decode(table, row, null, column, value, 0);
     context.pieces().resolve(table, column, value, 0);
@@ -158,7 +159,7 @@ final class NearestRows implements Entries {
 
   @Override
   public ByteSlice value() {
-    return new ByteSlice().wrap(context.indexedRow(table, current.key));
+    return new ByteSlice().wrap(context.reads().indexedRow(table, current.key));
   }
 
   @Override

@@ -115,16 +115,15 @@ public enum SpatialKind {
       }
       index
           .options()
-          .forEach(
-              (option, value) -> {
-                if (geographic || !option.equals("dimensions") || !value.matches("[23]")) {
-                  throw new SqlException(
-                      SqlState.INVALID_PARAMETER_VALUE,
-                      geographic
-                          ? "a geographic index takes no options"
-                          : "the only option of a spatial index is dimensions = 2 or 3");
-                }
-              });
+          .forEach((option, value) -> {
+            if (geographic || !option.equals("dimensions") || !value.matches("[23]")) {
+              throw new SqlException(
+                  SqlState.INVALID_PARAMETER_VALUE,
+                  geographic
+                      ? "a geographic index takes no options"
+                      : "the only option of a spatial index is dimensions = 2 or 3");
+            }
+          });
     }
 
     @Override
@@ -174,14 +173,16 @@ public enum SpatialKind {
         int[] columns) {
       boolean orders = (geographic ? GEOGRAPHIC : SPATIAL).orders(function);
       if (Arrays.asList(constants).contains(null) || isEmpty(constants[0])) {
-        return orders ? context.scan(table, columns) : context.fetch(table, List.of(), columns);
+        return orders
+            ? context.reads().scan(table, columns)
+            : context.reads().fetch(table, List.of(), columns);
       }
       Entries found =
           orders
               ? new NearestRows(context, table, index, metric(function, constants))
               : new SpatialMatches(context, table, index, region(function, constants), columns)
                   .inBestOrder();
-      return context.cursor(table, found, columns);
+      return context.reads().cursor(table, found, columns);
     }
   }
 

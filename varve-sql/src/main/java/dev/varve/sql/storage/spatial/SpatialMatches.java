@@ -63,7 +63,7 @@ final class SpatialMatches implements Entries {
   Entries inBestOrder() {
     return covered || !table.space().columnar()
         ? this
-        : new SortedFetch(this, key -> context.indexedRow(table, key));
+        : new SortedFetch(this, key -> context.reads().indexedRow(table, key));
   }
 
   private boolean isIntegerKey(int column) {
@@ -97,7 +97,7 @@ final class SpatialMatches implements Entries {
 
   @Override
   public ByteSlice value() {
-    return new ByteSlice().wrap(context.indexedRow(table, key()));
+    return new ByteSlice().wrap(context.reads().indexedRow(table, key()));
   }
 
   private Object field(int column) {

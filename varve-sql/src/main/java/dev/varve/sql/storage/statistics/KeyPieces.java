@@ -70,7 +70,9 @@ public final class KeyPieces {
       int[] columns) {
     KeyRange keys = applies(statement, table, columns) ? Keys.range(table, index, range) : null;
     List<KeyRange> parts =
-        keys == null ? List.of() : statement.inBands(table, index.space(), keys, bands.mask());
+        keys == null
+            ? List.of()
+            : statement.reads().inBands(table, index.space(), keys, bands.mask());
     return parts.isEmpty() || (parts.size() > 1 && bands.sorted())
         ? null
         : new KeyPieces(table, columns, reverse).divide(statement, parts);
@@ -137,6 +139,6 @@ public final class KeyPieces {
   /// Scans a piece. The pieces are numbered in the order of the scan.
   public RowCursor open(int piece, StatementContext worker) {
     KeyRange range = ranges.get(reverse ? ranges.size() - 1 - piece : piece);
-    return worker.cursor(table, worker.entries(table.space(), range, reverse), columns);
+    return worker.reads().cursor(table, worker.entries(table.space(), range, reverse), columns);
   }
 }

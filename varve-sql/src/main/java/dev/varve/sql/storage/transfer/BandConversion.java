@@ -36,7 +36,7 @@ public final class BandConversion implements Participant {
 
   /// Copies until few changes are left.
   public void approach(StatementContext context) {
-    var _ = CatchUp.approach(() -> copyRound(context), context.transaction()::sealEarly);
+    var _ = CatchUp.approach(() -> copyRound(context), context.transaction().sealing()::sealEarly);
   }
 
   /// Copies the last changes. The transaction has locked the table.

@@ -141,10 +141,13 @@ final class Duplicates {
         KeyRange.closed(SeriesKey.start(time).bytes(prefix), SeriesKey.end(time).bytes(prefix));
     Map<Integer, List<Long>> ids = new HashMap<>(2);
     try (RowCursor found =
-        context.cursor(
-            rows.table,
-            MergedEntries.of(state.committed(range), rows.writes, range, false, Integer.MAX_VALUE),
-            columns)) {
+        context
+            .reads()
+            .cursor(
+                rows.table,
+                MergedEntries.of(
+                    state.committed(range), rows.writes, range, false, Integer.MAX_VALUE),
+                columns)) {
       while (found.next()) {
         @Nullable Object[] values = found.row();
         remember(ids, hash(i -> values[i]), SeriesKey.of(found.key()).id());

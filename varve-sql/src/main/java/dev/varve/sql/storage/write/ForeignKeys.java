@@ -528,12 +528,12 @@ final class ForeignKeys {
     for (Index index : child.table.readableIndexes()) {
       if (exact && index.isOrdered() && Collections.indexOfSubList(index.columns(), columns) == 0) {
         for (Removal parent : parents.values()) {
-          context.countScan(child.table, index);
+          context.reads().countScan(child.table, index);
           KeyRange range = Keys.range(child.table, index, IndexRange.equalTo(parent.values()));
           for (KeyRange part :
               range == null
                   ? List.<KeyRange>of()
-                  : context.inBands(child.table, index.space(), range, Bands.ALL)) {
+                  : context.reads().inBands(child.table, index.space(), range, Bands.ALL)) {
             scanLatest(
                 child.writes(index),
                 part,

@@ -196,7 +196,7 @@ public final class VectorInsert {
   public static void addStored(StatementContext context, Table table, List<byte[]> stored) {
     RowBatches batches = new RowBatches(context, TableWriter.of(context, table).rows, false);
     try (RowCursor cursor =
-        context.cursor(table, new Entries.Listed(stored, row -> row), batches.indexed)) {
+        context.reads().cursor(table, new Entries.Listed(stored, row -> row), batches.indexed)) {
       batches.copy(cursor);
     }
   }
