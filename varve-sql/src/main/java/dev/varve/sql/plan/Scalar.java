@@ -35,7 +35,7 @@ public sealed interface Scalar
     public boolean equals(@Nullable Object other) {
       return other instanceof Constant constant
           && type.equals(constant.type)
-          && (value instanceof float[] vector && constant.value instanceof float[] second
+          && ((value instanceof float[] vector && constant.value instanceof float[] second)
               ? Arrays.equals(vector, second)
               : Objects.equals(value, constant.value));
     }
