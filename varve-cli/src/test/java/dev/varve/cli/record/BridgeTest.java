@@ -294,24 +294,7 @@ final class BridgeTest {
     int decoded = 0;
     for (int round = 0; round < 1000; round++) {
       Inbox inbox = new Inbox(1L << 30, 1L << 30, Assertions::fail, tally);
-      Subscription all =
-          new Subscription(
-              URI.create("ws://127.0.0.1"),
-              List.of("#"),
-              null,
-              null,
-              null,
-              false,
-              null,
-              null,
-              null,
-              true,
-              null,
-              false,
-              List.of(),
-              null,
-              null,
-              true);
+      Subscription all = subscription("ws://127.0.0.1", "#");
       Bridge bridge =
           random.nextBoolean()
               ? new Foxglove(all, _ -> {}, inbox, tally)
