@@ -106,7 +106,11 @@ public final class Log implements AutoCloseable {
     this.space = new LogSpace(env, lanes, makers, history);
     this.group =
         new SyncGroup(
-            this::sync, options.groupBatchMax(), options.groupWait(), recovered.knownDurable());
+            this::sync,
+            options.groupBatchMax(),
+            options.groupWait(),
+            recovered.knownDurable(),
+            Thread::yield);
   }
 
   /// How many lanes writers may use.

@@ -45,7 +45,14 @@ final class SyncGroup {
     }
   }
 
+  /// With this many waiting for one sync, others are likely to be about to commit.
+  private static final int CROWD = 3;
+
+  /// The leaders of so many later syncs let them run first.
+  private static final int CROWDED_SYNCS = 8;
+
   private final Sync sync;
+  private final Runnable giveWay;
   private final int batchMax;
   private final long waitNanos;
 
@@ -56,7 +63,12 @@ final class SyncGroup {
   private final AtomicInteger waiting = new AtomicInteger();
   private volatile long durableThrough;
 
-  SyncGroup(Sync sync, int batchMax, Duration wait, long durableThrough) {
+  // Guarded by the lock.
+  private int crowdedSyncs;
+
+  /// @param giveWay lets the threads run that are waiting for a processor
+  SyncGroup(Sync sync, int batchMax, Duration wait, long durableThrough, Runnable giveWay) {
+    this.giveWay = giveWay;
     this.sync = sync;
     this.batchMax = batchMax;
     this.waitNanos = wait.toNanos();
@@ -134,6 +146,7 @@ final class SyncGroup {
           event.waiting = waiting.get();
         }
         durableThrough = Math.max(durableThrough, sync.run());
+        crowdedSyncs = waiting.get() >= CROWD ? CROWDED_SYNCS : Math.max(0, crowdedSyncs - 1);
         if (event != null) {
           event.durableThrough = durableThrough;
           event.commit();
@@ -145,9 +158,12 @@ final class SyncGroup {
     }
   }
 
-  /** Waits for company, where the options say so. */
+  /// Lets the group fill. Giving way costs nothing while a processor is free.
   private void gather() {
     if (waitNanos == 0) {
+      if (crowdedSyncs > 0 && waiting.get() < batchMax) {
+        giveWay.run();
+      }
       return;
     }
     long end = System.nanoTime() + waitNanos;

@@ -11,12 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SyncGroupTest {
   private static final long PATIENCE_SECONDS = 20;
 
   private static SyncGroup group(SyncGroup.Sync sync) {
-    return new SyncGroup(sync, 1000, Duration.ZERO, 0);
+    return new SyncGroup(sync, 1000, Duration.ZERO, 0, Thread::yield);
   }
 
   private static Thread start(Runnable work) {
@@ -55,6 +57,36 @@ final class SyncGroupTest {
     }
     joinAll(threads);
     assertEquals(240_000, group.durableThrough());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 8", "1, 0"})
+  void leaders_give_way_only_for_a_while_after_a_crowd(int batchMax, int expected)
+      throws Exception {
+    AtomicLong given = new AtomicLong();
+    AtomicInteger yields = new AtomicInteger();
+    List<Thread> crowd = new ArrayList<>();
+    SyncGroup[] group = new SyncGroup[1];
+    SyncGroup.Sync sync =
+        () -> {
+          if (given.get() == 20) {
+            for (int i = 0; i < 2; i++) {
+              crowd.add(start(() -> group[0].await(20)));
+            }
+            awaitParked(crowd);
+          }
+          return given.get();
+        };
+    group[0] = new SyncGroup(sync, batchMax, Duration.ZERO, 0, yields::incrementAndGet);
+    while (given.get() < 20) {
+      group[0].await(given.incrementAndGet());
+    }
+    joinAll(crowd);
+    assertEquals(0, yields.get());
+    while (given.get() < 50) {
+      group[0].await(given.incrementAndGet());
+    }
+    assertEquals(expected, yields.get());
   }
 
   @Test
