@@ -230,6 +230,7 @@ final class OsFile implements StoreFile {
   }
 
   @Override
+  @SuppressWarnings("MustBeClosedChecker") // The region closes the arena.
   public MappedRegion map(MapMode mapMode) throws IOException {
     if (mapMode == MapMode.READ_WRITE && mode == OpenMode.READ) {
       throw new AccessDeniedException(path.toString(), null, "opened for reading only");

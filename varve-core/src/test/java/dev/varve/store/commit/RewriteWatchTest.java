@@ -15,7 +15,8 @@ class RewriteWatchTest {
     RewriteWatch watch = new RewriteWatch();
     Counts counts = new Counts(0, 0, 0);
     boolean found = false;
-    for (char period : periods.toCharArray()) {
+    for (int i = 0; i < periods.length(); i++) {
+      char period = periods.charAt(i);
       counts =
           new Counts(
               counts.writtenBytes() + 1_000_000,

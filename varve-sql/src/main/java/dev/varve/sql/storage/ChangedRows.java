@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Follows the commits to a table from one snapshot to the next.
 ///
-/// @threads one at a time; [#committing] under the commit lock
+/// @threads one at a time; [#noteWrites(SqlTransaction)] under the commit lock
 @NullMarked
 public final class ChangedRows implements CommitWatcher, AutoCloseable {
   private static final int KEY_OVERHEAD_BYTES = 64;

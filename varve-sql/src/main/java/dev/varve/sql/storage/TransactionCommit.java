@@ -204,6 +204,7 @@ final class TransactionCommit implements Commit, Contributor {
   }
 
   @Override
+  @SuppressWarnings("NonAtomicVolatileUpdate") // The commit lock orders the updates.
   public void applied() {
     for (WriteSet writes : transaction.counted()) {
       writes.space.rows += writes.rowDelta;

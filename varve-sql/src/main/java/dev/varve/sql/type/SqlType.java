@@ -24,33 +24,27 @@ public record SqlType(
   /// A type without its modifiers. Numeric and date-time kinds are declared in order of widening.
   public enum Kind {
     /// The type of a bare `NULL` or of a parameter that has no value yet.
-    NULL("unknown"),
-    BOOLEAN("boolean"),
-    SMALLINT("smallint"),
-    INTEGER("integer"),
-    BIGINT("bigint"),
-    DECIMAL("numeric"),
-    REAL("real"),
-    DOUBLE("double precision"),
-    TEXT("text"),
-    BYTES("bytea"),
-    DATE("date"),
-    TIME("time"),
-    TIMESTAMP("timestamp"),
-    TIMESTAMPTZ("timestamptz"),
-    INTERVAL("interval"),
-    UUID("uuid"),
-    JSON("json"),
-    VECTOR("vector"),
-    POINT("point"),
+    NULL,
+    BOOLEAN,
+    SMALLINT,
+    INTEGER,
+    BIGINT,
+    DECIMAL,
+    REAL,
+    DOUBLE,
+    TEXT,
+    BYTES,
+    DATE,
+    TIME,
+    TIMESTAMP,
+    TIMESTAMPTZ,
+    INTERVAL,
+    UUID,
+    JSON,
+    VECTOR,
+    POINT,
     /// Any type that has no constant here, such as an array. [SqlType#name] tells them apart.
-    OTHER("other");
-
-    private final String sqlName;
-
-    Kind(String sqlName) {
-      this.sqlName = sqlName;
-    }
+    OTHER
   }
 
   /// The array of a [ColumnVector] that holds values of a type.

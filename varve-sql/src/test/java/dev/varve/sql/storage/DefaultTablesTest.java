@@ -105,7 +105,6 @@ final class DefaultTablesTest {
 
   @Test
   void many_long_values_cause_a_move_and_a_few_do_not() {
-    String values = "INSERT INTO t SELECT g, repeat('x', 4200) FROM generate_series(%d, %d) g";
     try (Database database = open(disk, OPTIONS.with("memory", "64MiB"));
         Session session = database.session()) {
       run(session, "CREATE TABLE t (id int PRIMARY KEY, body text)");
@@ -113,7 +112,10 @@ final class DefaultTablesTest {
         if (n == 3600) {
           assertEquals("btree", run(session, engineOf("t")));
         }
-        run(session, values.formatted(n, n + 199));
+        run(
+            session,
+            "INSERT INTO t SELECT g, repeat('x', 4200) FROM generate_series(%d, %d) g"
+                .formatted(n, n + 199));
         database.store().flush();
       }
       await(session, engineOf("t"), "lsm");

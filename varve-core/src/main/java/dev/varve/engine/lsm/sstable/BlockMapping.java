@@ -92,7 +92,6 @@ final class BlockMapping {
   /// code. Without this call, it could surface anywhere in the caller.
   private static void awaitFault() {
     var _ = Thread.currentThread().getStackTrace();
-    Thread.yield();
   }
 
   private synchronized @Nullable MemorySegment map() {

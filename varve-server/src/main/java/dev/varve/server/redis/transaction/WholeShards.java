@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 
 /// The operations that lock whole shards. All methods block.
 public record WholeShards(Coordinator coordinator) {
-  /// The log index and the slots of each shard at a [cut][#cut()].
+  /// The log index and the slots of each shard at a [cut][#cutWithSlots()].
   public record Cut(Map<Integer, Long> indexes, Map<Integer, BitSet> slots) {}
 
   private Sharding sharding() {
@@ -130,7 +130,8 @@ public record WholeShards(Coordinator coordinator) {
     return onAll(transaction -> pin(transaction, false, whileLocked.compose(Cut::indexes)));
   }
 
-  /// Like [#cut()], and also returns who owned the slots.
+  /// Returns a log index of each shard, such that every transaction is before or after all of them,
+  /// and the one owner of every slot.
   public Cut cutWithSlots() {
     return onAll(transaction -> pin(transaction, false, cut -> cut));
   }
