@@ -5,11 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
+import dev.varve.sql.session.Database;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -100,6 +108,26 @@ final class RankedScanTest {
       assertEquals("1 2", own.run(query));
       own.plans("ranked by", query);
       assertEquals(scans, own.run(SCANS));
+    }
+  }
+
+  @Test
+  void without_the_shortcut_a_sort_gives_the_same_rows() {
+    record Tuned(Store store, Tuning tuning) implements Storage {}
+    Tuning off = new Tuning(Map.of(), Set.of(Shortcut.RANKED_SCAN));
+    String query = "SELECT id FROM p ORDER BY v <-> '[700.2]' LIMIT 5";
+    try (Store store = Varve.inMemory();
+        Sql sorted = new Sql(Database.through(new Tuned(store, off)));
+        Sql ranked = new Sql()) {
+      for (Sql each : List.of(sorted, ranked)) {
+        each.run("CREATE TABLE p (id INT PRIMARY KEY, v VECTOR(1))");
+        each.run("INSERT INTO p SELECT i, ARRAY[i]::vector FROM generate_series(1, 2000) i");
+        each.run("CREATE VECTOR INDEX near ON p (v)");
+        assertEquals("700 701 699 702 698", each.run(query));
+      }
+      ranked.plans("ranked by near", query);
+      assertFalse(sorted.run("EXPLAIN " + query).contains("ranked by"));
+      assertTrue(off.marks.wasHit(Shortcut.RANKED_SCAN));
     }
   }
 

@@ -149,7 +149,8 @@ enum Configuration {
   Set<Shortcut> disabled() {
     return switch (this) {
       case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.REVERSED_SEMI_JOIN);
-      // The others need shards, batches, a template or a spill, so their own tests turn them off.
+      // The others need shards, batches, a template, a spill or the search module, so their own
+      // tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
@@ -162,6 +163,7 @@ enum Configuration {
                   Shortcut.SHARED_STATEMENT,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
+                  Shortcut.RANKED_SCAN,
                   Shortcut.REVERSED_SEMI_JOIN,
                   Shortcut.MERGED_STREAKS));
       default -> Set.of();
