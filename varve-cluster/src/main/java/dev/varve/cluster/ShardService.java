@@ -86,7 +86,7 @@ final class ShardService implements Sharding {
         : server.partitions().handle(request);
   }
 
-  /// See [WholeShards#cut()]. Blocks.
+  /// Returns the indexes of a [#cut(Function)]. Blocks.
   Map<Integer, Long> cut() {
     return cut(indexes -> indexes);
   }
