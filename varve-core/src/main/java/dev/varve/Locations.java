@@ -1,8 +1,11 @@
 package dev.varve;
 
+import dev.varve.fs.Clutter;
+import dev.varve.fs.FilesInUse;
 import dev.varve.fs.ObjectStorage;
 import dev.varve.fs.OsFileSystem;
 import dev.varve.kv.UsageException;
+import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -12,7 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Converts a user's text to a path, which can be in object storage.
+/// Converts a user's text to a path, which can be in object storage, and applies the rules of
+/// operating systems to such paths.
 ///
 /// ```java
 /// store.backup(Locations.parse("s3://bucket/backups"));
@@ -34,6 +38,11 @@ public final class Locations {
   /// Returns whether a path is in object storage.
   public static boolean isRemote(Path path) {
     return ObjectStorage.of(path) != null;
+  }
+
+  /// Returns whether a path names a file that systems leave in any directory; see [Clutter].
+  public static boolean isClutter(Path path) {
+    return Clutter.matches(path);
   }
 
   /// Like [#parse(String, Map)], with the settings of the environment.
@@ -78,6 +87,20 @@ public final class Locations {
           "a URL with " + url.group() + " is not supported here; give a local path");
     }
     return Path.of(text);
+  }
+
+  /// Renames a local file, and waits while another program has it open; see [FilesInUse].
+  ///
+  /// @throws IOException if it stays in use, or the change fails in another way
+  public static void rename(Path from, Path to) throws IOException {
+    FilesInUse.rename(OsFileSystem.INSTANCE, from, to);
+  }
+
+  /// Deletes a local file, and waits as [#rename] does.
+  ///
+  /// @throws IOException if it stays in use, or the change fails in another way
+  public static void delete(Path file) throws IOException {
+    FilesInUse.delete(OsFileSystem.INSTANCE, file);
   }
 
   /// A local path that is spelled like a URL stays in use while it exists, since it may hold data.

@@ -2,7 +2,7 @@ package dev.varve.mcap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.fs.Clutter;
+import dev.varve.Locations;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -35,7 +35,7 @@ public record BagDirectory(List<Path> files, List<String> problems) {
     try (Stream<Path> all = Files.list(directory)) {
       files =
           all.filter(BagDirectory::hasRecordingName)
-              .filter(file -> Files.isRegularFile(file) && !Clutter.matches(file))
+              .filter(file -> Files.isRegularFile(file) && !Locations.isClutter(file))
               .sorted(Comparator.comparing(BagDirectory::sortKey))
               .toList();
     }

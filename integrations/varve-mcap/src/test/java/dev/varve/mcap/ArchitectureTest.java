@@ -19,6 +19,8 @@ class ArchitectureTest {
             "mcap.*|sql.*|kv",
             "dev.varve.mcap.upgrade",
             "mcap.(upgrade|table|file|message)|sql.*",
+            "dev.varve.mcap.sparkplug",
+            "mcap.(sparkplug|message)|sql.type",
             "dev.varve.mcap.table",
             "mcap.table|sql.*|kv",
             "dev.varve.mcap.file",

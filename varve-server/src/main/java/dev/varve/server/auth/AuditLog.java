@@ -3,7 +3,7 @@ package dev.varve.server.auth;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.varve.fs.FilesInUse;
+import dev.varve.Locations;
 import dev.varve.kv.UsageException;
 import dev.varve.server.config.ServerConfig;
 import dev.varve.server.config.Setting;
@@ -124,10 +124,11 @@ public final class AuditLog implements AutoCloseable {
       last++;
     }
     Path oldest = numbered(target, last);
-    FilesInUse.await(() -> Files.deleteIfExists(oldest));
+    if (Files.exists(oldest)) {
+      Locations.delete(oldest);
+    }
     for (int i = last; i > 0; i--) {
-      int number = i;
-      FilesInUse.await(() -> Files.move(numbered(target, number - 1), numbered(target, number)));
+      Locations.rename(numbered(target, i - 1), numbered(target, i));
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.varve.sql.function;
 
 import dev.varve.Locations;
-import dev.varve.fs.Clutter;
 import dev.varve.kv.StoreIoException;
 import dev.varve.kv.UsageException;
 import dev.varve.sql.type.SqlException;
@@ -170,7 +169,7 @@ public final class FileDirectory {
           Files.newDirectoryStream(real, deep ? "*" : rest.getFirst())) {
         for (Path child : children) {
           // As in a shell, a pattern can still ask for a hidden file by its dot.
-          if ((!Clutter.matches(child) || rest.getFirst().startsWith("."))
+          if ((!Locations.isClutter(child) || rest.getFirst().startsWith("."))
               && (!deep || Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS))) {
             expand(name.resolve(child.getFileName()), child, realRoot, deep ? rest : after, found);
           }
