@@ -1,5 +1,6 @@
 package dev.varve.cluster;
 
+import dev.varve.Locations;
 import dev.varve.cluster.backup.Series;
 import dev.varve.cluster.group.Replica;
 import dev.varve.cluster.net.Network;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 final class BackupService implements ShardBackups, AutoCloseable {
+  /// Object storage charges for each listing, so it is searched for archive classes only after so
+  /// many rounds of archiving, or after a minute.
+  private static final int ROUNDS_PER_LISTING = 60;
+
   final Jobs jobs;
   private final Status status;
   private final ShardService sharding;
@@ -50,6 +56,9 @@ final class BackupService implements ShardBackups, AutoCloseable {
 
   /// The last backup that [#archiveLog] has asked for.
   private @Nullable CompletableFuture<?> baseBackup;
+
+  private long listedNanos = System.nanoTime();
+  private int roundsSinceListing;
 
   BackupService(
       Status status,
@@ -161,7 +170,7 @@ final class BackupService implements ShardBackups, AutoCloseable {
         baseBackup = null;
         var _ = Request.await(asked);
       }
-      if (baseBackup == null && archives.isEmpty()) {
+      if (baseBackup == null && (archives.isEmpty() || isListingDue())) {
         baseBackup = CompletableFuture.runAsync(this::beginArchive, backups);
       }
       return restorable;
@@ -170,8 +179,20 @@ final class BackupService implements ShardBackups, AutoCloseable {
     }
   }
 
+  private boolean isListingDue() {
+    long now = System.nanoTime();
+    if (++roundsSinceListing < ROUNDS_PER_LISTING
+        && now - listedNanos < TimeUnit.MINUTES.toNanos(1)) {
+      return false;
+    }
+    roundsSinceListing = 0;
+    listedNanos = now;
+    return Locations.isRemote(volumes.local(scheduled()).path());
+  }
+
+  /// Takes a backup unless the log is being added to one that can be restored.
   private void beginArchive() {
-    if (archives.isEmpty()) {
+    if (archives.isEmpty() || direct(stop -> volumes.series(scheduled(), stop).isNewestCold())) {
       var _ = backup(scheduled(), false);
     }
   }

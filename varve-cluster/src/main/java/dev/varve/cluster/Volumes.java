@@ -33,6 +33,8 @@ final class Volumes {
 
   private static final Jobs.Kind<String, String[]> LIST =
       new Jobs.Kind<>("list", String.class, String[].class);
+  private static final Jobs.Kind<String, String[]> LIST_COLD =
+      new Jobs.Kind<>("list-cold", String.class, String[].class);
   private static final Jobs.Kind<Page, byte[]> READ =
       new Jobs.Kind<>("read", Page.class, byte[].class);
   private static final Jobs.Kind<Check, String> CHECK =
@@ -55,6 +57,7 @@ final class Volumes {
     this.status = status;
     this.config = config;
     jobs.serve(LIST, (series, _) -> local(series).list().toArray(String[]::new));
+    jobs.serve(LIST_COLD, (series, _) -> local(series).cold().toArray(String[]::new));
     jobs.serve(READ, (page, _) -> local(page.series).read(page.file, page.offset, PAGE_BYTES));
     jobs.serve(CHECK, (check, _) -> local(check.series).check(check.run));
     jobs.serve(CHECK_LOG, (check, _) -> local(check.series).check(check.log));
@@ -118,6 +121,11 @@ final class Volumes {
     @Override
     public List<String> list() {
       return List.of(jobs.call(node, LIST, series, cancellation));
+    }
+
+    @Override
+    public List<String> cold() {
+      return List.of(jobs.call(node, LIST_COLD, series, cancellation));
     }
 
     @Override

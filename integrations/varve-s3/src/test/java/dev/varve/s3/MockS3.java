@@ -54,7 +54,7 @@ public final class MockS3 implements AutoCloseable {
   public final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
   /// The keys that cannot be read, and the class under which they are listed.
-  final Map<String, String> cold = new ConcurrentHashMap<>();
+  public final Map<String, String> cold = new ConcurrentHashMap<>();
 
   volatile boolean ignoresConditions;
   volatile boolean ignoresRanges;
@@ -77,7 +77,7 @@ public final class MockS3 implements AutoCloseable {
     return server.getAddress().getPort();
   }
 
-  Set<String> keys() {
+  public Set<String> keys() {
     return new TreeSet<>(objects.keySet());
   }
 

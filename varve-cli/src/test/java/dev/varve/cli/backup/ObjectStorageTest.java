@@ -220,6 +220,42 @@ final class ObjectStorageTest {
   }
 
   @Test
+  void a_cluster_takes_a_new_backup_once_its_own_is_in_an_archive_class() throws Exception {
+    try (MockS3 mock = new MockS3()) {
+      proxy.close();
+      proxy = new FaultyProxy(mock.port());
+      String schedule = schedule("c").replace("200ms", "50ms");
+      start("log", "-d old cluster init --nodes 1 --peer-port " + FreePorts.next() + schedule);
+      sql("CREATE TABLE t (v text PRIMARY KEY)", "exit 0");
+      insertAndAwaitArchive("a");
+      String name = mock.keys().stream().filter(key -> key.endsWith(".run")).toList().getFirst();
+      name = name.split("/", -1)[1];
+      for (String suffix : List.of(".run", ".manifest", "")) {
+        long backups = manifests(mock);
+        mock.keys().stream()
+            .filter(key -> key.endsWith(suffix))
+            .forEach(key -> mock.cold.put(key, "GLACIER"));
+        for (int round = 0; manifests(mock) == backups; round++) {
+          assertTrue(round < 200, "no new backup after archiving *" + suffix);
+          insertAndAwaitArchive("b");
+        }
+        insertAndAwaitArchive("c" + suffix);
+      }
+      killAll();
+      port = FreePorts.next();
+      start(
+          "log",
+          "-d new cluster restore %s --nodes 1 --peer-port %d%s"
+              .formatted(name, FreePorts.next(), schedule("c")));
+      sql("SELECT string_agg(v, ' ' ORDER BY v) FROM t", "a b c c.manifest c.run");
+    }
+  }
+
+  private static long manifests(MockS3 mock) {
+    return mock.keys().stream().filter(key -> key.endsWith(".manifest")).count();
+  }
+
+  @Test
   void files_are_exported_queried_and_imported() throws Exception {
     expect(0, "", "-d a sql", "CREATE TABLE t AS SELECT generate_series(1, 40) i");
     expect(0, "40 rows", "-d a export --table t s3://test/files/x/t.parquet");

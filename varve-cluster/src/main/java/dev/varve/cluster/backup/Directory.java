@@ -79,6 +79,18 @@ public record Directory(Path path) implements Volume {
     return names.stream().filter(FileNames::isValid).toList();
   }
 
+  @Override
+  public List<String> cold() {
+    ObjectStorage storage = ObjectStorage.of(path);
+    try {
+      return storage == null
+          ? List.of()
+          : storage.archived(path).stream().filter(FileNames::isValid).toList();
+    } catch (IOException e) {
+      throw new StoreIoException("cannot list " + path, e);
+    }
+  }
+
   public boolean has(String file) {
     return Files.exists(resolve(file));
   }

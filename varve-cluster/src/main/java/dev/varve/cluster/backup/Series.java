@@ -3,6 +3,7 @@ package dev.varve.cluster.backup;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.Varve;
+import dev.varve.fs.ColdObjectException;
 import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
@@ -110,6 +111,17 @@ public final class Series implements Backups {
     }
   }
 
+  /// Returns whether object storage has moved a file of the newest backup, or of its archived log,
+  /// to an archive class.
+  public boolean isNewestCold() {
+    Set<String> cold =
+        volumes.stream().flatMap(volume -> volume.cold().stream()).collect(Collectors.toSet());
+    long newest = newest();
+    return !cold.isEmpty()
+        && (cold.stream().anyMatch(file -> FileNames.number(file) == newest)
+            || find(0).runs().stream().anyMatch(run -> cold.contains(run.file())));
+  }
+
   /// Returns the state at a time: that of a point, if no data changed between the two.
   ///
   /// @throws FormatException if the backups hold only an earlier state for certain
@@ -206,8 +218,16 @@ public final class Series implements Backups {
         return Manifest.parse(Path.of(name, file), in.readNBytes(MANIFEST_BYTES_MAX));
       } catch (CorruptionException e) {
         corrupt = e;
-      } catch (IOException e) {
-        throw new StoreIoException("cannot read " + file, e);
+      } catch (IOException | StoreIoException e) {
+        if ((e instanceof StoreIoException ? e.getCause() : e)
+            instanceof ColdObjectException cold) {
+          // Like a corrupt manifest, it must stop neither new backups nor restores of later ones.
+          throw CorruptionException.ofBackup(
+              Path.of(name, file), 0, "a readable manifest", "that " + cold.getReason());
+        }
+        throw e instanceof IOException failure
+            ? new StoreIoException("cannot read " + file, failure)
+            : (StoreIoException) e;
       }
     }
     throw requireNonNull(corrupt);

@@ -8,6 +8,9 @@ public interface Volume {
   /// Returns the names of the backups' files; none if the directory is missing.
   List<String> list();
 
+  /// Returns the files that object storage lists in an archive class.
+  List<String> cold();
+
   /// Opens a file.
   InputStream open(String file);
 
