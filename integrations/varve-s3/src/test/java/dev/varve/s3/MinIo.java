@@ -6,6 +6,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /// A MinIO server on loopback, with the bucket and the credentials of [SeaweedFs].
 final class MinIo implements AutoCloseable {
@@ -35,12 +36,12 @@ final class MinIo implements AutoCloseable {
                 "MINIO_UPDATE", "off",
                 "MINIO_BROWSER", "off"));
     process = builder.start();
-    for (int attempt = 0; ; attempt++) {
+    for (long began = System.nanoTime(); ; ) {
       try {
         SeaweedFs.bucket(port).send("", client -> client.createBucket(to -> to.bucket("test")));
         return;
       } catch (IOException e) {
-        if (attempt > 30 || !process.isAlive()) {
+        if (System.nanoTime() - began > TimeUnit.MINUTES.toNanos(5) || !process.isAlive()) {
           close();
           throw new IOException(Files.readString(log), e);
         }

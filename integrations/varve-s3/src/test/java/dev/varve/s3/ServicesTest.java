@@ -27,15 +27,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -168,28 +169,29 @@ final class ServicesTest {
           Thread.sleep(delays.nextInt(15));
           return habits.apply(request);
         };
-    AtomicInteger holders = new AtomicInteger();
+    // From before the request for the lock, to before and after the write under it.
+    record Hold(long asked, long taken, long writing, long ended, boolean wrote) {}
+    Queue<Hold> holds = new ConcurrentLinkedQueue<>();
+    Duration term = Duration.ofSeconds(4);
     List<Future<?>> contenders = new ArrayList<>();
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (int i = 0; i < 3; i++) {
-        Path directory = prefix(Duration.ofSeconds(4), Duration.ofSeconds(20));
+        Path directory = prefix(term, Duration.ofSeconds(20));
         contenders.add(
             threads.submit(() -> {
               for (boolean held = false; !held; ) {
+                long asked = System.nanoTime();
                 try (DirectoryLock _ = ObjectStorage.of(directory).lock(directory)) {
-                  // A holder that a busy machine has stalled may lose its lock, and then cannot
-                  // write.
-                  int others = holders.getAndIncrement();
+                  long taken = System.nanoTime();
+                  Thread.sleep(200);
+                  long writing = System.nanoTime();
                   try {
-                    Thread.sleep(200);
                     ObjectStorage.of(directory).replace(directory.resolve("manifest"), new byte[1]);
-                    assertEquals(0, others);
                     held = true;
                   } catch (IOException _) {
                     // It tries again.
-                  } finally {
-                    holders.decrementAndGet();
                   }
+                  holds.add(new Hold(asked, taken, writing, System.nanoTime(), held));
                 } catch (LockHeldException _) {
                   // It tries again.
                 }
@@ -199,6 +201,18 @@ final class ServicesTest {
       }
       for (Future<?> contender : contenders) {
         contender.get();
+      }
+    }
+    for (Hold a : holds) {
+      for (Hold b : holds) {
+        if (a.taken < b.taken && b.taken < a.ended) {
+          // A holder that a busy machine stalls for a term may lose its lock, and then cannot
+          // write.
+          assertTrue(
+              Math.max(a.ended - a.asked, b.ended - b.asked) > term.toNanos()
+                  && !(a.wrote && b.wrote && b.taken < a.writing),
+              holds::toString);
+        }
       }
     }
   }
