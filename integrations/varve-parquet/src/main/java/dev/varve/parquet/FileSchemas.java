@@ -71,11 +71,21 @@ final class FileSchemas {
       }
       SqlType type = typeOf(field, footer);
       type = binaryAsText && type.equals(SqlType.BYTES) ? SqlType.TEXT : type;
-      type = listsAsJson && type.isArray() ? SqlType.JSON : type;
+      type = !listsAsJson ? marked(type, field) : type.isArray() ? SqlType.JSON : type;
       boolean counts = hasValues.getOrDefault(name, false);
       ofNulls.merge(name, counts ? SqlType.NULL : type, FileSchemas::common);
       ofValues.merge(name, counts ? type : SqlType.NULL, FileSchemas::common);
     }
+  }
+
+  /// Tells the JSON that stands for groups from a file's own JSON.
+  private static SqlType marked(SqlType type, Type field) {
+    if (type.equals(SqlType.JSON.array())) {
+      return Objects.requireNonNull(Lists.element(field)).isPrimitive()
+          ? type
+          : SqlType.NESTED_JSON.array();
+    }
+    return type.equals(SqlType.JSON) && !field.isPrimitive() ? SqlType.NESTED_JSON : type;
   }
 
   List<Field> columns() {

@@ -303,6 +303,14 @@ final class ParquetRows implements AutoCloseable {
         cause = cause.getCause();
       }
       String reason = String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
+      // The library drops an encoding that it does not know, and then misses it.
+      if (reason.startsWith("Required field 'encoding'")) {
+        throw new IOException(
+            file
+                + " uses an encoding that is not supported, such as ALP, or is corrupt; write it"
+                + " again with the default encodings",
+            e);
+      }
       throw new IOException(
           file
               + " is corrupt or unreadable: "

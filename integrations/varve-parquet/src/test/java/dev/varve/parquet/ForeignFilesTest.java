@@ -18,15 +18,18 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
+import org.apache.parquet.format.Encoding;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.KeyValue;
 import org.apache.parquet.format.LogicalType;
 import org.apache.parquet.format.NanoSeconds;
 import org.apache.parquet.format.NullType;
+import org.apache.parquet.format.PageHeader;
 import org.apache.parquet.format.SchemaElement;
 import org.apache.parquet.format.TimeUnit;
 import org.apache.parquet.format.TimestampType;
@@ -138,6 +141,40 @@ final class ForeignFilesTest {
   }
 
   @Test
+  void a_position_inside_a_nested_value_is_an_error_that_names_the_arrow() throws Exception {
+    Path file =
+        duckDb(
+            "SELECT [[1, 2], [3]] l, [{'a': [4, 5]}] s, MAP {'k': [6, 7]} m, MAP {1: 'one'} n,"
+                + " {'a': {'b': [8, 9]}} r, '[10, 11]'::JSON j");
+    String source = "read_parquet('" + file + "')";
+    db.sql("CREATE VIEW v AS SELECT * FROM " + source, "CREATE TABLE t AS SELECT * FROM v");
+    for (String from : List.of(source, "v", "(SELECT * FROM v LIMIT 1) q")) {
+      for (String wrong :
+          ("l[1][2] (l[1])[1] l[1:2][1:1] l[1:2][1] (l[1:2])[1][1] s[1]['a'] (s[1])['a'][1]"
+                  + " m['k'][1] n[1] r['a']['b'][1]")
+              .split(" ", -1)) {
+        String query = "SELECT " + wrong + " FROM " + from;
+        String reason = assertThrows(SqlException.class, () -> db.sql(query), query).reason();
+        assertTrue(reason.contains("l[1] -> 0"), query + ": " + reason);
+      }
+      assertEquals(
+          List.of("2|4|6|\"one\"|9|11|json[]|json"),
+          db.sql(
+              "SELECT l[1] -> 1, s[1] -> 'a' -> 0, m['k'] -> 0, n['1'], r['a']['b'] -> 1, j[1],"
+                  + " pg_typeof(l)::text, pg_typeof(m)::text FROM "
+                  + from));
+    }
+    assertThrows(SqlException.class, () -> db.sql("SELECT e[1] FROM v, unnest(l) e"));
+    assertEquals(
+        List.of("2|7"),
+        db.sql(
+            "SELECT l[0][1], m['k'][1] FROM read_parquet('" + file + "', lists_as_json = true)"));
+    db.sql("INSERT INTO t SELECT * FROM v UNION ALL SELECT * FROM t");
+    assertEquals(List.of("7|3"), db.sql("SELECT m['k'][1]::text, count(*) FROM t GROUP BY 1"));
+    assertEquals("[6,7]", read("m -> 'k'", export("SELECT l, m FROM v")));
+  }
+
+  @Test
   void a_declared_type_counts_only_in_an_export() throws Exception {
     Path changed =
         edit(
@@ -176,6 +213,21 @@ final class ForeignFilesTest {
         assertThrows(SqlException.class, () -> read("twice", file))
             .reason()
             .contains("two columns"));
+  }
+
+  @Test
+  void a_newer_encoding_is_named_and_fails_only_its_column() throws Exception {
+    Path file = duckDb("SELECT 0.5::DOUBLE a, 2 b");
+    byte[] bytes = Files.readAllBytes(file);
+    PageHeader header = Util.readPageHeader(new ByteArrayInputStream(bytes, 4, bytes.length));
+    header.data_page_header.setEncoding(Encoding.RLE);
+    ByteArrayOutputStream other = new ByteArrayOutputStream();
+    other.write(bytes, 0, 4);
+    Util.writePageHeader(header, other);
+    bytes[Arrays.mismatch(bytes, other.toByteArray())] = 2 * 10; // ALP's number, zigzag-encoded
+    Files.write(file, bytes);
+    assertEquals("2", read("b", file));
+    assertTrue(assertThrows(SqlException.class, () -> read("a", file)).reason().contains("ALP"));
   }
 
   /// Declares a column of twelve bytes, which an export writes big-endian, as another type.

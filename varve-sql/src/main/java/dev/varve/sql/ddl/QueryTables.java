@@ -20,6 +20,7 @@ import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.type.SqlState;
+import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -75,7 +76,10 @@ record QueryTables(DdlContext ddl) {
     TableOptions.applyAutoIncrement(draft, options);
     draft.hint(options);
     for (Column column : Views.columns(name, create.columns(), query.columns())) {
-      draft.addColumn(new Name(column.name(), source.position()), column.type());
+      SqlType type = column.type();
+      boolean nested = (type.isArray() ? type.element() : type).equals(SqlType.NESTED_JSON);
+      draft.addColumn(
+          new Name(column.name(), source.position()), nested ? type.unconstrained() : type);
     }
     draft.series = SeriesOptions.create(draft, options);
     if (stored != null) {

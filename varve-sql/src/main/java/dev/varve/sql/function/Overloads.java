@@ -152,7 +152,9 @@ final class Overloads {
       SqlType parameter = signature.parameter(i);
       SqlType given = arguments.get(i);
       if (parameter == PseudoType.ANY_ARRAY && given.isArray()) {
-        element = SqlType.common(element, given.element().unconstrained());
+        SqlType part = given.element();
+        element =
+            SqlType.common(element, part.equals(SqlType.NESTED_JSON) ? part : part.unconstrained());
       } else if (parameter.definition() instanceof PseudoType && !isText(given)) {
         element = SqlType.common(element, given.unconstrained());
       }

@@ -126,6 +126,11 @@ public record SqlType(
   public static final SqlType INTERVAL = new IntervalType().type();
   public static final SqlType UUID = new UuidType().type();
   public static final SqlType JSON = new JsonType().type();
+
+  /// `json` for the structs, maps and inner lists of a file, which the scale marks. It takes no
+  /// position as a subscript, because the file's outer lists count from 1 and JSON from 0.
+  public static final SqlType NESTED_JSON = JSON.with(0, 1);
+
   public static final SqlType VECTOR = new VectorType().type();
   public static final SqlType POINT = new PointType().type();
 

@@ -60,7 +60,12 @@ record Paths(Binder binder, Scope scope) {
     }
     if (!value.type().isArray()) {
       Scalar key = subscript(value.type(), steps.getFirst());
-      return registered("[]", value, isHstore(value) ? binder.types.cast(key, SqlType.TEXT) : key);
+      return value.type().equals(SqlType.NESTED_JSON)
+          ? member(value, key, steps.getFirst())
+          : registered("[]", value, isHstore(value) ? binder.types.cast(key, SqlType.TEXT) : key);
+    }
+    if (steps.size() > 1 && value.type().element().equals(SqlType.NESTED_JSON)) {
+      throw nestedPosition(steps.get(1));
     }
     // A slice of an `int2vector` is an ordinary array.
     Scalar array =
@@ -75,6 +80,21 @@ record Paths(Binder binder, Scope scope) {
             args,
             a -> ArrayAccess.slice(a.array(0), side(a, 0, a.count()), side(a, 1, a.count())))
         : Scalars.call("element", value.type().element(), args, Primitive.ELEMENT);
+  }
+
+  private Scalar member(Scalar nested, Scalar key, Expr step) {
+    if (key.type().isNumeric()) {
+      throw nestedPosition(step);
+    }
+    return Scalars.cast(registered("[]", nested, key), SqlType.NESTED_JSON);
+  }
+
+  private static SqlException nestedPosition(Expr step) {
+    return new SqlException(
+            SqlState.DATATYPE_MISMATCH,
+            "a value inside a file's list, struct or map is JSON and does not take this subscript;"
+                + " write -> with a key, or with a position that counts from 0, as in l[1] -> 0")
+        .at(step.position());
   }
 
   /// Returns `container` with the part at the path replaced.
