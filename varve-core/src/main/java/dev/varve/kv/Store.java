@@ -428,9 +428,7 @@ public interface Store extends AutoCloseable {
   /// @throws UsageException if the engine of one of the keyspaces is being switched
   /// @throws DiskFullException if a copy does not fit on disk
   /// @throws java.util.concurrent.CancellationException if the listener cancels it
-  default EraseReport erase(Collection<Keyspace> keyspaces, ProgressListener listener) {
-    throw new UnsupportedOperationException("this store cannot erase");
-  }
+  EraseReport erase(Collection<Keyspace> keyspaces, ProgressListener listener);
 
   /// Changes a keyspace's engine or options while reads and writes continue. It needs memory and
   /// disk space for a second copy.

@@ -440,6 +440,10 @@ final class Lane {
     }
   }
 
+  void retryDeletions() throws IOException {
+    maker.retryDeletions();
+  }
+
   /// Continues in a new segment that is not a recycled one, and returns its number.
   ///
   /// @throws IOException if an I/O error occurs

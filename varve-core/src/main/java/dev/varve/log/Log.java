@@ -452,6 +452,15 @@ public final class Log implements AutoCloseable {
     return numbers;
   }
 
+  /// Tries again to delete the old segments that another program had open.
+  ///
+  /// @throws IOException if an I/O error occurs
+  public void retryDeletions() throws IOException {
+    for (Lane lane : lanes) {
+      lane.retryDeletions();
+    }
+  }
+
   /// Ends the effect of [#startAfresh].
   public void resumeRecycling() {
     recycles = true;

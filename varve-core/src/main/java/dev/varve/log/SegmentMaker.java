@@ -376,6 +376,10 @@ final class SegmentMaker {
     }
   }
 
+  void retryDeletions() throws IOException {
+    retired.retry();
+  }
+
   /// Keeps no more than so many bytes for reuse. Answers how many files it keeps.
   ///
   /// @throws IOException when one cannot be removed

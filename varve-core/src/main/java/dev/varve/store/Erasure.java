@@ -6,6 +6,7 @@ import dev.varve.kv.NamedSnapshot;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.Store;
 import dev.varve.store.commit.EngineSwitch;
+import dev.varve.store.commit.Flusher;
 import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.KeyspaceState;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 final class Erasure {
   private static final long NAP_NANOS = 10_000_000;
 
-  /// Short reads end within this many naps.
+  /// Short reads, also a virus scanner's, end within this many naps.
   private static final int NAPS_FOR_READERS = 200;
 
   private final Store store;
@@ -31,7 +32,7 @@ final class Erasure {
 
   EraseReport run(List<KeyspaceState> keyspaces) {
     long through = store.lastSequence();
-    boolean log = false;
+    Flusher.ErasedLog erased = null;
     if (!core.isEphemeral()) {
       for (KeyspaceState keyspace : keyspaces) {
         // A flush writes all of an engine that is in memory.
@@ -39,14 +40,16 @@ final class Erasure {
           EngineSwitch.rewriting(core, keyspace, listener).run();
         }
       }
-      log = !core.flusher().eraseLog(listener);
+      erased = core.flusher().eraseLog(listener);
     }
     for (int naps = 0; naps < NAPS_FOR_READERS && core.spareEngines().areRead(); naps++) {
       LockSupport.parkNanos(NAP_NANOS);
       core.spareEngines().look();
     }
+    boolean readers = core.spareEngines().areRead();
+    boolean log = erased != null && erased.held();
     return new EraseReport(
-        core.spareEngines().areRead(),
+        readers,
         log,
         !log
             ? List.of()
@@ -54,6 +57,16 @@ final class Erasure {
                 .filter(consumer -> consumer.position() < through)
                 .map(FeedConsumer::name)
                 .toList(),
-        store.snapshots().stream().map(NamedSnapshot::name).toList());
+        store.snapshots().stream().map(NamedSnapshot::name).toList(),
+        erased == null ? List.of() : deleteLeftovers(erased));
+  }
+
+  private List<String> deleteLeftovers(Flusher.ErasedLog erased) {
+    List<String> files = core.flusher().deleteLeftovers(erased);
+    for (int naps = 0; naps < NAPS_FOR_READERS && !files.isEmpty(); naps++) {
+      LockSupport.parkNanos(NAP_NANOS);
+      files = core.flusher().deleteLeftovers(erased);
+    }
+    return files;
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.store;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -19,12 +20,15 @@ import dev.varve.fs.StoreFile;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.EngineKind;
+import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.ProgressListener;
 import dev.varve.kv.RestorePoint;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -117,6 +122,56 @@ final class DesktopFilesTest {
               throw new IOException("Input/output error");
             }));
     assertEquals(1, calls.get());
+  }
+
+  @Test
+  @Tag("slow")
+  void erasing_reports_the_old_files_that_are_in_use_and_deletes_them_later() {
+    Set<String> held = ConcurrentHashMap.newKeySet();
+    FileSystem files =
+        new ForwardingFileSystem(memory) {
+          @Override
+          public void delete(Path path) throws IOException {
+            if (held.contains(path.getFileName().toString())) {
+              throw new AccessDeniedException(path.toString());
+            }
+            super.delete(path);
+          }
+        };
+    try (Store store = open(files, STORE)) {
+      write(store, 1);
+      List<Keyspace> all = ENGINES.stream().map(each -> store.keyspace(each.name())).toList();
+      all.forEach(each -> each.put(new byte[] {0}, value(2)));
+      held.addAll(holders(value(1), value(2)));
+      write(store, 3);
+      List<String> reported = store.erase(all, ProgressListener.NONE).files();
+      assertTrue(reported.containsAll(holders(value(1), value(2))), reported.toString());
+      assertTrue(reported.stream().anyMatch(name -> name.endsWith(".seg")), reported.toString());
+      held.clear();
+      assertEquals(List.of(), store.erase(all, ProgressListener.NONE).files());
+      assertEquals(List.of(), holders(value(1), value(2)));
+    }
+    assertHas(files, STORE, 3);
+  }
+
+  /// Returns the store's files that contain the start of one of some values.
+  private List<String> holders(byte[]... values) {
+    List<String> found = new ArrayList<>();
+    try {
+      for (String name : memory.list(STORE)) {
+        try (StoreFile file = memory.open(STORE.resolve(name), OpenMode.READ)) {
+          byte[] bytes = new byte[(int) file.size()];
+          file.read(0, MemorySegment.ofArray(bytes));
+          String text = new String(bytes, ISO_8859_1);
+          if (Stream.of(values).anyMatch(v -> text.contains(new String(v, 0, 7, ISO_8859_1)))) {
+            found.add(name);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return found;
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.varve.search;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,12 +12,14 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.setting.Notice;
+import dev.varve.sql.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -67,7 +70,16 @@ final class ErasureTest {
     sql.run(
         "CREATE TABLE t (k TEXT NOT NULL, ts TIMESTAMP NOT NULL, s TEXT, v VECTOR(2), extra TEXT) "
             + options);
+    if (options.startsWith("PARTITION")) {
+      sql.run("CREATE TABLE few PARTITION OF t FOR VALUES IN ('1', '2')");
+      sql.run("CREATE TABLE rest PARTITION OF t DEFAULT");
+    }
     sql.run("CREATE INDEX ON t (s)");
+    sql.run("CREATE INDEX ON t USING hash (k)");
+    sql.run("CREATE INDEX ON t USING brin (k)");
+    sql.run("CREATE INDEX ON t ((s || '!')) WHERE k <> ''");
+    sql.run("CREATE INDEX ON t USING gin ((ARRAY[s]))");
+    sql.run("CREATE INDEX ON t USING gin (to_jsonb(s))");
     sql.run("CREATE INDEX ON t USING gin (to_tsvector('simple', s))");
     sql.run("CREATE TEXT INDEX words ON t (s) WITH (tenant = k)");
     sql.run("CREATE VECTOR INDEX near ON t (v)");
@@ -93,7 +105,8 @@ final class ErasureTest {
         "WITH (engine = lsm)",
         "WITH (engine = rbtree)",
         "WITH (engine = columnar)",
-        "TIMESERIES(ts)"
+        "TIMESERIES(ts)",
+        "PARTITION BY LIST (k)"
       })
   void a_deleted_row_leaves_no_trace_while_others_write(String options) throws Exception {
     try (Sql sql = open()) {
@@ -149,6 +162,78 @@ final class ErasureTest {
       assertEquals("", vacuum(sql));
       assertEquals(List.of(), holders());
       sql.verify();
+    }
+  }
+
+  @Test
+  void it_erases_the_last_table_after_a_drop() throws IOException {
+    try (Sql sql = open()) {
+      fill(sql, "");
+      sql.run("DROP TABLE t");
+      sql.run("VACUUM FULL");
+      assertEquals(List.of(), holders());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "WITH (engine = lsm)", "WITH (engine = columnar)", "TIMESERIES(ts)"})
+  void long_values_leave_no_trace(String options) throws IOException {
+    try (Sql sql = open()) {
+      sql.run("CREATE TABLE t (id INT, ts TIMESTAMP NOT NULL, b BYTEA) " + options);
+      Random random = new Random(1);
+      for (int bytes : List.of(5000, 70_000, 3 << 20)) {
+        byte[] value = new byte[bytes];
+        random.nextBytes(value);
+        sql.run("INSERT INTO t VALUES (1, now(), ?)", (Object) value.clone());
+        System.arraycopy(SECRET.getBytes(ISO_8859_1), 0, value, bytes - 99, SECRET.length());
+        sql.run("INSERT INTO t VALUES (2, now(), ?)", (Object) value);
+      }
+      sql.database().store().flush();
+      sql.run("DELETE FROM t WHERE id = 2");
+      assertNotEquals(List.of(), holders());
+      assertEquals("", vacuum(sql));
+      assertEquals(List.of(), holders());
+      sql.verify();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "PARTITION BY LIST (k)"})
+  void the_statistics_forget_deleted_values(String options) throws IOException {
+    try (Sql sql = open()) {
+      fill(sql, options);
+      sql.run("INSERT INTO t SELECT ?1, now(), ?1 FROM generate_series(1, 50)", SECRET);
+      sql.run("ANALYZE");
+      sql.run("DELETE FROM t WHERE k = ?", SECRET);
+      String statistics = "SELECT most_common_vals::text, histogram_bounds::text FROM pg_stats";
+      assertTrue(sql.run(statistics).contains(SECRET));
+      assertEquals("", vacuum(sql));
+      assertFalse(sql.run(statistics).contains(SECRET));
+      assertEquals(List.of(), holders());
+    }
+  }
+
+  @Test
+  void a_read_only_session_is_rejected() {
+    try (Sql sql = open()) {
+      sql.run("SET default_transaction_read_only = on");
+      sql.rejects("read-only", "VACUUM FULL");
+    }
+  }
+
+  @Test
+  void a_cluster_rejects_it() {
+    record Replicated(Store store) implements Storage {
+      @Override
+      public boolean isLocal() {
+        return false;
+      }
+    }
+    try (Store store = Varve.inMemory();
+        Sql sql = new Sql(Database.through(new Replicated(store)))) {
+      sql.run("CREATE TABLE t (n INT)");
+      sql.rejects("cannot erase deleted values in a cluster", "VACUUM FULL t");
+      sql.run("VACUUM t");
     }
   }
 

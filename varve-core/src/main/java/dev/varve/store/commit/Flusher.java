@@ -4,6 +4,7 @@ import dev.varve.base.FailureLatch;
 import dev.varve.engine.Engine;
 import dev.varve.events.FlushEvent;
 import dev.varve.events.Recording;
+import dev.varve.format.StoreFileName;
 import dev.varve.fs.NoSpaceException;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.ProgressListener;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Has the engines write what they have in memory only, names their files in the catalog, and then
@@ -516,11 +518,16 @@ public final class Flusher {
     }
   }
 
+  /// The result of [#eraseLog].
+  ///
+  /// @param held whether old segments must stay for readers of the log
+  /// @param firstKept for each lane, the number below which all segments should be gone
+  public record ErasedLog(boolean held, List<Long> firstKept) {}
+
   /// Continues the log in new files, flushes, and deletes the old files instead of recycling them.
-  /// Returns false if some of them must stay for readers of the log.
   ///
   /// @throws StoreIoException if an I/O error occurs
-  public boolean eraseLog(ProgressListener listener) {
+  public ErasedLog eraseLog(ProgressListener listener) {
     lock.lock();
     try {
       // Taking a lane starts the log.
@@ -532,7 +539,11 @@ public final class Flusher {
       LogHistory.Kept segments = segments(flushedThrough);
       catalog.write(segments);
       log.retire(segments.firstKept());
-      return log.ranges().stream().noneMatch(each -> each.number() < fresh.get(each.lane()));
+      return new ErasedLog(
+          log.ranges().stream().anyMatch(each -> each.number() < fresh.get(each.lane())),
+          IntStream.range(0, fresh.size())
+              .mapToObj(lane -> Math.min(fresh.get(lane), segments.firstKept().get(lane)))
+              .toList());
     } catch (NoSpaceException e) {
       requireSound();
       throw new DiskFullException(
@@ -545,6 +556,32 @@ public final class Flusher {
       throw new StoreIoException("the store in " + store.directory() + " cannot erase its log", e);
     } finally {
       log.resumeRecycling();
+      lock.unlock();
+    }
+  }
+
+  /// Tries again to delete the obsolete files whose deletion was postponed or has failed, and
+  /// returns the names of those that remain.
+  ///
+  /// @throws StoreIoException if an I/O error occurs
+  public List<String> deleteLeftovers(ErasedLog erased) {
+    lock.lock();
+    try {
+      store.pipeline().requireUsable();
+      log.retryDeletions();
+      List<String> names = store.fileSystem().list(store.directory());
+      List<String> remaining = ObsoleteFiles.removeLeftovers(store, catalog.newest(), names);
+      for (String name : names) {
+        if (StoreFileName.parse(name) instanceof StoreFileName.Segment(int lane, long number)
+            && lane < erased.firstKept.size()
+            && number < erased.firstKept.get(lane)) {
+          remaining.add(name);
+        }
+      }
+      return remaining;
+    } catch (IOException e) {
+      throw new StoreIoException("the store in " + store.directory() + " cannot delete files", e);
+    } finally {
       lock.unlock();
     }
   }

@@ -1,13 +1,18 @@
 package dev.varve.store.commit;
 
+import dev.varve.engine.Engine;
 import dev.varve.format.FilesNumber;
 import dev.varve.format.StoreFileName;
+import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// Says which files of a store nobody needs any more once a catalog, which names all that is
@@ -42,6 +47,39 @@ public final class ObsoleteFiles {
     for (String name : among(names, inCare, nextId, needed)) {
       deleteIfPossible(store, List.of(name));
     }
+  }
+
+  /// Deletes the engines' files that neither the durable catalog nor an engine needs, and returns
+  /// those that remain. The caller excludes flushes.
+  static List<String> removeLeftovers(StoreCore store, Catalog catalog, List<String> names) {
+    Set<Integer> inCare = store.spareEngines().files();
+    Set<String> needed = new HashSet<>();
+    Map<Integer, Engine> engines = new HashMap<>();
+    store.keyspaceTable().all().forEach(each -> engines.put(each.files(), each.engine()));
+    for (Catalog.Entry entry : catalog.keyspaces()) {
+      Engine engine = engines.get(entry.files());
+      if (engine != null && engine.kind().isResident()) {
+        needed.addAll(engine.files(entry.engineState()));
+      } else {
+        // This includes a keyspace whose drop is not yet durable.
+        inCare.add(entry.files());
+      }
+    }
+    List<String> remaining = new ArrayList<>();
+    for (String name : among(names, inCare, catalog.nextKeyspace(), needed)) {
+      if (numberOf(name) >= 0 && !inCare.contains(numberOf(name))) {
+        try {
+          if (store.copiedFiles().keeps(name)) {
+            remaining.add(name);
+          } else {
+            delete(store, name);
+          }
+        } catch (IOException _) {
+          remaining.add(name);
+        }
+      }
+    }
+    return remaining;
   }
 
   /// Removes what a flush wrote of engines in memory that did not come to write a catalog: it was

@@ -150,6 +150,7 @@ public final class DdlExecutor {
 
   private void analyze(Ddl.Analyze analyze) {
     if (analyze.full()) {
+      ddl.statement().transaction().requireWritable();
       throw new SqlException(
               SqlState.ACTIVE_SQL_TRANSACTION, "VACUUM FULL cannot run inside a transaction block")
           .withHint("Commit first, and send it as a statement of its own.");

@@ -4,6 +4,7 @@ import dev.varve.kv.EraseReport;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
+import dev.varve.sql.catalog.Privilege;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.FunctionRegistry;
@@ -15,8 +16,10 @@ import dev.varve.sql.storage.Storage;
 import dev.varve.sql.storage.changes.ChangeLog;
 import dev.varve.sql.storage.changes.Slot;
 import dev.varve.sql.storage.schema.SchemaEditor;
+import dev.varve.sql.storage.statistics.TableStatistics;
 import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.type.Names;
+import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;
 import java.util.function.Function;
@@ -27,25 +30,38 @@ import java.util.stream.Stream;
 public record VacuumFull(SqlStore store, FunctionRegistry functions, Interrupts session) {
   /// Erases what was deleted from the statement's tables, and warns of whatever still holds it.
   public void run(Ddl.Analyze statement) {
-    List<Table> tables =
-        transact(context -> {
-          Privileges.check(context, statement);
-          Schema schema = context.schema();
-          return new DdlExecutor(context, functions)
-              .maintained(statement).stream()
-                  .filter(table -> !table.isVirtual())
-                  .flatMap(
-                      table -> Stream.concat(Stream.of(table), schema.descendants(table).stream()))
-                  .distinct()
-                  .toList();
-        });
     if (!store.storage.isLocal()) {
-      warn("VACUUM FULL erases nothing in a cluster, whose nodes and logs keep deleted values");
-    } else if (!tables.isEmpty()) {
-      tables.forEach(table -> purge(table.id()));
+      throw new SqlException(
+              SqlState.FEATURE_NOT_SUPPORTED,
+              "VACUUM FULL cannot erase deleted values in a cluster, whose nodes and logs keep"
+                  + " them")
+          .withHint("Use plain VACUUM if you need no erasure.");
+    }
+    List<Table> tables = transact(context -> tables(context, statement));
+    tables.forEach(table -> purge(table.id()));
+    if (!tables.isEmpty() || (statement.tables().isEmpty() && transact(VacuumFull::ownsDatabase))) {
       erase();
       warnOfSlotsAndSync(tables);
+    } else if (statement.tables().isEmpty()) {
+      warn("VACUUM FULL has erased nothing, because you may maintain no table");
     }
+  }
+
+  private static boolean ownsDatabase(StatementContext context) {
+    return context.rights().allows(context.schema().database(), Privilege.OWNER);
+  }
+
+  /// Returns the statement's tables with their children and partitions.
+  private List<Table> tables(StatementContext context, Ddl.Analyze statement) {
+    Privileges.check(context, statement);
+    Schema schema = context.schema();
+    return new DdlExecutor(context, functions)
+        .maintained(statement).stream()
+            .filter(table -> !table.isVirtual())
+            .flatMap(table -> Stream.concat(Stream.of(table), schema.descendants(table).stream()))
+            .flatMap(table -> schema.catalog().partitions().tree(table).stream())
+            .distinct()
+            .toList();
   }
 
   /// Leaves no deleted value of a table in any live entry of the store.
@@ -56,6 +72,7 @@ public record VacuumFull(SqlStore store, FunctionRegistry functions, Interrupts 
       return;
     }
     table.spaces().forEach(space -> store.staged.applyPending(space, session));
+    transact(context -> TableStatistics.renew(context, table));
     for (Index index : table.indexes()) {
       if (index.ready() && store.derivedKind(index.kind()) != null) {
         var _ = store.derived(table, index).optimize(session::check);
@@ -98,6 +115,11 @@ public record VacuumFull(SqlStore store, FunctionRegistry functions, Interrupts 
             });
     if (report.readers()) {
       warn("open transactions keep the old files, which are deleted when the last of them ends");
+    }
+    if (!report.files().isEmpty()) {
+      held(
+          "the old files " + String.join(", ", report.files()) + ", which are in use,",
+          "let the backup or the other program finish");
     }
     report.snapshots().forEach(name -> held("the snapshot " + Names.quote(name), "drop it"));
     report

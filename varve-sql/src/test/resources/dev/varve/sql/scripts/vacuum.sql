@@ -1,6 +1,8 @@
 ## Maintenance statements check their names
 CREATE TABLE a (n int) => ok
 CREATE TABLE b (m int) => ok
+VACUUM VERBOSE ANALYZE a (n), public.b => ok
+# Not under DISTRIBUTED: a cluster cannot erase.
 VACUUM FULL VERBOSE ANALYZE a (n), public.b => ok
 VACUUM (ANALYZE, SKIP_LOCKED true, INDEX_CLEANUP off, PARALLEL 2) a => ok
 ANALYZE VERBOSE a, b (m) => ok

@@ -162,6 +162,16 @@ public final class TableStatistics {
     context.transaction().store().analyses.incrementAndGet();
   }
 
+  /// Replaces a table's statistics, which may show deleted values. Returns whether it had any.
+  public static boolean renew(StatementContext context, Table table) {
+    SpaceState state = context.transaction().store().find(table.space());
+    boolean had = state != null && state.cached(TableStatistics.class) != null;
+    if (had) {
+      analyze(context, table);
+    }
+    return had;
+  }
+
   /// Returns a number that changes with each [#analyze].
   public static int version(StatementContext context) {
     return context.transaction().store().analyses.get();
