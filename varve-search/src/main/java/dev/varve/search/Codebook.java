@@ -15,6 +15,9 @@ record Codebook(VectorSpace space, CodeWidth width, float[] centre, float spread
   /// The error of a code is stored in this fraction of its step.
   static final int ERROR_UNITS = 16;
 
+  /// Stands for this error and all larger ones.
+  static final int ERROR_UNITS_MAX = 255;
+
   private static final OptimizedScalarQuantizer QUANTIZER =
       new OptimizedScalarQuantizer(VectorSimilarityFunction.EUCLIDEAN);
 
@@ -64,7 +67,8 @@ record Codebook(VectorSpace space, CodeWidth width, float[] centre, float spread
       width.put(code, i, levels[i]);
     }
     double error = Math.sqrt(errors / levels.length);
-    long units = step == 0 ? 0 : (long) Math.min(255, Math.ceil(ERROR_UNITS * error / step));
+    long units =
+        step == 0 ? 0 : (long) Math.min(ERROR_UNITS_MAX, Math.ceil(ERROR_UNITS * error / step));
     float constant = (float) (space.metric == Metric.DOT ? squares : squares - 2 * aligned);
     code[words()] = pair(low, Float.floatToRawIntBits(step));
     code[words() + 1] = pair(constant, (int) (units << 24) | sum);

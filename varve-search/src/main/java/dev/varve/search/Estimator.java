@@ -118,4 +118,27 @@ final class Estimator {
     }
     return book.space().floor(cost, length * book.lengthMax());
   }
+
+  /// Returns a distance that the true one cannot be below. By the triangle inequality, rounding
+  /// changes a distance by at most the lengths of the two errors.
+  float certainFloor(long[] code, float estimate) {
+    if (width == CodeWidth.FLOAT) {
+      return floor(code, estimate);
+    }
+    if (code[words + 1] >>> 56 == Codebook.ERROR_UNITS_MAX) {
+      return Float.NEGATIVE_INFINITY;
+    }
+    double own = Math.sqrt(target.length) * errorOf(code);
+    double other = Math.sqrt(target.length) * error;
+    if (products) {
+      double centred = Math.sqrt(constantOf(code)) + own;
+      return book.space()
+          .floor(estimate - length * own - other * centred, length * (book.lengthMax() + centred));
+    }
+    // The estimate is the rounded vectors' squared distance, less the squares of both errors.
+    double rest =
+        estimate - VectorSpace.ROUNDING * (Math.abs(constantOf(code)) + Math.abs(constant));
+    double distance = Math.max(0, Math.sqrt(Math.max(0, rest)) - own - other);
+    return book.space().floor(distance * distance, 0);
+  }
 }

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Queue;
 import org.apache.lucene.index.BinaryDocValues;
@@ -27,11 +26,12 @@ final class Matches implements Iterator<byte[]> {
   private static final int KEYS_PER_READ = 256;
 
   /// @param recent the keys of the tail's matching rows
-  record Part(List<byte[]> recent, IndexSearcher searcher, Query query) {}
+  record Part(Iterator<byte[]> recent, IndexSearcher searcher, Query query) {}
 
   private final Search<?> search;
   private final Iterator<Part> parts;
   private final Queue<byte[]> ready = new ArrayDeque<>();
+  private Iterator<byte[]> recent = Collections.emptyIterator();
   private Iterator<LeafReaderContext> leaves = Collections.emptyIterator();
   private @Nullable Weight weight;
   private @Nullable DocIdSetIterator documents;
@@ -58,8 +58,10 @@ final class Matches implements Iterator<byte[]> {
 
   private boolean read() throws IOException {
     while (ready.size() < KEYS_PER_READ
-        && (documents != null || leaves.hasNext() || parts.hasNext())) {
-      if (documents == null) {
+        && (recent.hasNext() || documents != null || leaves.hasNext() || parts.hasNext())) {
+      if (recent.hasNext()) {
+        ready.add(recent.next());
+      } else if (documents == null) {
         advance();
       } else if (documents.nextDoc() == DocIdSetIterator.NO_MORE_DOCS) {
         documents = null;
@@ -84,7 +86,7 @@ final class Matches implements Iterator<byte[]> {
     }
     search.view.statement().checkCancelled();
     Part part = parts.next();
-    ready.addAll(part.recent);
+    recent = part.recent;
     weight =
         part.searcher.createWeight(
             part.searcher.rewrite(part.query), ScoreMode.COMPLETE_NO_SCORES, 1);

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class SegmentCodes {
   final VectorFile file;
   final BlockInput in;
+
+  /// Whether floors are certain, instead of very likely.
+  final boolean exact;
+
   private final LeafReader segment;
   private final @Nullable Bits live;
   private final Estimator estimator;
@@ -24,7 +28,8 @@ final class SegmentCodes {
   @SuppressWarnings("unused")
   private long prefetched;
 
-  SegmentCodes(VectorFile file, LeafReader segment, float[] target) {
+  SegmentCodes(VectorFile file, LeafReader segment, float[] target, boolean exact) {
+    this.exact = exact;
     this.file = file;
     this.segment = segment;
     in = file.reader();
@@ -54,7 +59,7 @@ final class SegmentCodes {
 
   /// Returns the [Estimator#floor] of the document that was estimated last.
   float floor(float estimate) {
-    return estimator.floor(code, estimate);
+    return exact ? estimator.certainFloor(code, estimate) : estimator.floor(code, estimate);
   }
 
   /// Returns whether a document has the code of the one that was estimated last.

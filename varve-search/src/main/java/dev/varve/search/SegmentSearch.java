@@ -38,7 +38,7 @@ final class SegmentSearch {
   /// The worst node that a scan has found, and how many the next scan looks for.
   private long scanned = Long.MIN_VALUE;
 
-  private int scanSize = FIRST_SCANNED_NODES;
+  private int scanSize;
 
   SegmentSearch(
       SegmentCodes codes, VectorFile.Range range, int width, int linksMax, Runnable checkCancelled)
@@ -46,7 +46,9 @@ final class SegmentSearch {
     this.codes = codes;
     this.range = range;
     this.checkCancelled = checkCancelled;
-    StoredGraph.Place graph = codes.file.graphs.get(range.first());
+    // Certain floors are lower, so more nodes are taken.
+    scanSize = codes.exact ? 16 * FIRST_SCANNED_NODES : FIRST_SCANNED_NODES;
+    StoredGraph.Place graph = codes.exact ? null : codes.file.graphs.get(range.first());
     int beam = Math.max(width, NODES_OF_ANY_BEAM);
     if (graph != null && isWorthWalking(beam)) {
       walk = new Walk(new StoredGraph(codes.in, graph), beam, linksMax);

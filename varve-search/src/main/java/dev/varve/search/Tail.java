@@ -1,15 +1,22 @@
 package dev.varve.search;
 
+import static java.util.Collections.emptyIterator;
+import static java.util.Objects.requireNonNull;
+
 import dev.varve.sql.storage.DerivedView;
 import dev.varve.sql.storage.RowCursor;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
@@ -87,27 +94,65 @@ final class Tail<D> {
 
   /// Visits a tenant's rows that exist and have something to index.
   void forEach(DerivedView view, String prefix, BiConsumer<byte[], D> action) {
-    if (isWhole) {
-      try (RowCursor all = view.scan()) {
-        while (all.next()) {
-          view.statement().checkCancelled();
-          visit(view.key(all), document(view.values(all)), action);
+    for (Rows rows = new Rows(view, prefix); rows.next(); ) {
+      action.accept(rows.key, requireNonNull(rows.document));
+    }
+  }
+
+  /// Returns the keys of those rows that pass a test. It reads them only as they are asked for.
+  Iterator<byte[]> keys(DerivedView view, String prefix, Predicate<D> test) {
+    Rows rows = new Rows(view, prefix);
+    return Spliterators.iterator(
+        new Spliterators.AbstractSpliterator<byte[]>(Long.MAX_VALUE, 0) {
+          @Override
+          public boolean tryAdvance(Consumer<? super byte[]> action) {
+            while (rows.next()) {
+              if (test.test(requireNonNull(rows.document))) {
+                action.accept(rows.key);
+                return true;
+              }
+            }
+            return false;
+          }
+        });
+  }
+
+  /// A scan of one tenant's rows. If it is abandoned, the statement closes its cursor.
+  private final class Rows {
+    private final DerivedView view;
+    private final Iterator<Row<D>> changed;
+    private @Nullable RowCursor all;
+    byte[] key = {};
+    @Nullable D document;
+
+    Rows(DerivedView view, String prefix) {
+      this.view = view;
+      all = isWhole ? view.scan() : null;
+      changed = isWhole ? emptyIterator() : byTenant.getOrDefault(prefix, List.of()).iterator();
+    }
+
+    boolean next() {
+      document = null;
+      while (document == null && all != null) {
+        view.statement().checkCancelled();
+        if (all.next()) {
+          key = view.key(all);
+          document = document(view.values(all));
+        } else {
+          all.close();
+          all = null;
         }
       }
-      return;
-    }
-    for (Row<D> row : byTenant.getOrDefault(prefix, List.of())) {
-      visit(row.key(), row.cached() ? row.document() : document(view.values(row.key())), action);
+      while (document == null && changed.hasNext()) {
+        Row<D> row = changed.next();
+        key = row.key();
+        document = row.cached() ? row.document() : document(view.values(key));
+      }
+      return document != null;
     }
   }
 
   private @Nullable D document(@Nullable Object @Nullable [] values) {
     return values == null ? null : layout.document(values);
-  }
-
-  private void visit(byte[] key, @Nullable D document, BiConsumer<byte[], D> action) {
-    if (document != null) {
-      action.accept(key, document);
-    }
   }
 }

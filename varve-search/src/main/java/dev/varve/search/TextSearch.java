@@ -128,7 +128,7 @@ final class TextSearch extends Search<TextDocument> {
 
   /// The operands are the query, its options, the index whose statistics count, and the tenants.
   @Override
-  public DerivedIndex.Ranking rank(@Nullable Object[] operands, int expected) {
+  public DerivedIndex.Ranking rank(@Nullable Object[] operands, int expected, boolean complete) {
     String index = (String) requireNonNull(operands[2]);
     return new Best(
         prefixes(operands).stream().map(each -> new Scope(request(operands), index, each)).toList(),
@@ -242,8 +242,8 @@ final class TextSearch extends Search<TextDocument> {
           public Matches.Part next() {
             String prefix = prefixes.next();
             TextSearcher searcher = searcher(new Scope(request(operands), "", prefix));
-            List<byte[]> recent = new ArrayList<>();
-            tailHits(searcher, prefix, hit -> recent.add(hit.rowKey()));
+            Iterator<byte[]> recent =
+                tail.keys(view, prefix, document -> searcher.scorer.score(document) > 0);
             return new Matches.Part(recent, searcher, searcher.query());
           }
         });

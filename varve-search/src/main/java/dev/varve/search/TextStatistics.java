@@ -20,6 +20,9 @@ import org.apache.lucene.util.BytesRef;
 /// The statistics of one tenant's rows for one query. They include the tail, so that indexed and
 /// recent rows score alike, and all partitions of a table.
 final class TextStatistics {
+  /// The tail can be the whole table, so its distinct terms are tested this many at a time.
+  private static final int RECENT_TERMS_MAX = 1 << 14;
+
   private final TextQuery query;
   private final String prefix;
   private final Map<String, Long> rowsWithTerm = new HashMap<>();
@@ -49,15 +52,28 @@ final class TextStatistics {
     }
     if (variants.keySet().stream().anyMatch(clause -> clause.edits() > 0)) {
       Set<String> recent = new HashSet<>();
-      part.tail.forEach(part.view, prefix, (_, document) -> recent.addAll(document.terms()));
-      query.variants.forEach((clause, near) -> {
-        WorkMeter.spend(16L * recent.size());
-        recent.stream()
-            .filter(term -> near.weight(term) > 0)
-            .forEach(requireNonNull(variants.get(clause))::add);
-      });
+      part.tail.forEach(
+          part.view,
+          prefix,
+          (_, document) -> {
+            recent.addAll(document.terms());
+            if (recent.size() >= RECENT_TERMS_MAX) {
+              drainVariants(recent);
+            }
+          });
+      drainVariants(recent);
     }
     return true;
+  }
+
+  private void drainVariants(Set<String> terms) {
+    query.variants.forEach((clause, near) -> {
+      WorkMeter.spend(16L * terms.size());
+      terms.stream()
+          .filter(term -> near.weight(term) > 0)
+          .forEach(requireNonNull(variants.get(clause))::add);
+    });
+    terms.clear();
   }
 
   private boolean count(TextSearch part) throws IOException {

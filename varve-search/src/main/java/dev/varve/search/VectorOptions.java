@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The options of a vector index.
 final class VectorOptions {
+  /// The [#effort] of a search that compares all codes, and misses no row.
+  static final int EXACT = Integer.MAX_VALUE;
+
   final VectorSpace space;
   final Tenants tenants;
 
@@ -59,15 +62,15 @@ final class VectorOptions {
     lists = flat ? options.number("lists", 100, 1, 32_768) : 0;
   }
 
-  /// Returns how many candidates a search of some rows keeps; `Integer.MAX_VALUE` for an exact one.
-  /// An `ivfflat` index compares about as many vectors as the probed lists would hold.
+  /// Returns how many candidates a search of some rows keeps; [#EXACT] for an exact one. An
+  /// `ivfflat` index compares about as many vectors as the probed lists would hold.
   int effort(StatementContext statement, int rows) {
     if (lists == 0) {
       return statement.efSearch() > 0 ? statement.efSearch() : efSearch;
     }
     long probes = statement.settings().get(SettingTable.IVFFLAT_PROBES);
     return probes >= lists
-        ? Integer.MAX_VALUE
+        ? EXACT
         : Math.clamp(rows * probes / lists / SegmentSearch.COMPARISONS_PER_NODE, efSearch, 10_000);
   }
 }

@@ -50,10 +50,12 @@ final class VectorSearch extends Search<float[]> {
 
   /// The operands are the query and the tenants.
   @Override
-  public DerivedIndex.@Nullable Ranking rank(@Nullable Object[] operands, int expected) {
+  public DerivedIndex.@Nullable Ranking rank(
+      @Nullable Object[] operands, int expected, boolean complete) {
     float[] target = layout.space.prepare(requireNonNull(operands[0]));
-    int effort = layout.options.effort(view.statement(), reader.numDocs());
-    return target == null || tail.isWhole || effort == Integer.MAX_VALUE
+    int effort =
+        complete ? VectorOptions.EXACT : layout.options.effort(view.statement(), reader.numDocs());
+    return target == null || tail.isWhole
         ? null
         : SnapshotDirectory.at(
             view, () -> new Nearest(target, layout.tenants().wanted(operands), effort));
@@ -84,7 +86,8 @@ final class VectorSearch extends Search<float[]> {
         VectorFile file = layout.file(leaf.reader());
         List<VectorFile.Range> ranges = file == null ? List.of() : ranges(file, leaf.reader());
         if (file != null && !ranges.isEmpty()) {
-          SegmentCodes codes = new SegmentCodes(file, leaf.reader(), target);
+          SegmentCodes codes =
+              new SegmentCodes(file, leaf.reader(), target, effort == VectorOptions.EXACT);
           ranges.forEach(range -> parts.add(new Part(codes, range)));
         }
       }
@@ -191,7 +194,9 @@ final class VectorSearch extends Search<float[]> {
       searcher.setQueryCache(null);
       return new Matches(
           VectorSearch.this,
-          List.of(new Matches.Part(nulls ? recentNulls : recentZeros, searcher, marked))
+          List.of(
+                  new Matches.Part(
+                      (nulls ? recentNulls : recentZeros).iterator(), searcher, marked))
               .iterator());
     }
   }

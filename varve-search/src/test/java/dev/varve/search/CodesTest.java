@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Scoring by codes must not cost recall, also on data that one byte describes badly.
 final class CodesTest {
@@ -87,6 +88,30 @@ final class CodesTest {
       assertTrue(
           above <= 2 && gap < widerGap, width + ": " + above + ", " + gap + " after " + widerGap);
       widerGap = gap;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "offset", "outliers", "clusters", "lopsided"})
+  void a_certain_floor_is_never_above_the_distance(String shape) throws IOException {
+    for (Metric metric : List.of(Metric.L2, Metric.COSINE, Metric.DOT)) {
+      VectorSpace space = new VectorSpace(SqlType.VECTOR.with(DIMENSIONS, 0), metric);
+      List<float[]> base =
+          IntStream.range(0, 300).mapToObj(_ -> space.prepare(point(shape))).toList();
+      for (CodeWidth width : CodeWidth.values()) {
+        Codebook book =
+            Calibration.choose(
+                space, FloatVectorValues.fromFloats(base, DIMENSIONS), width, () -> {});
+        List<long[]> codes = base.stream().map(book::encode).toList();
+        for (float[] target : base.subList(0, 60)) {
+          Estimator estimator = new Estimator(book, target);
+          for (int i = 0; i < base.size(); i++) {
+            float floor = estimator.certainFloor(codes.get(i), estimator.estimate(codes.get(i)));
+            assertTrue(
+                floor <= space.floor(space.cost(target, base.get(i)), 0), metric + " " + width);
+          }
+        }
+      }
     }
   }
 

@@ -2,7 +2,6 @@ package dev.varve.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
@@ -13,7 +12,6 @@ import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -148,18 +146,57 @@ final class RankedScanTest {
     }
   }
 
-  @Test
-  void a_cursor_starts_with_the_index_and_returns_every_row() {
-    String query = "SELECT id, v <-> '" + Arrays.toString(target) + "' AS d FROM t ORDER BY d";
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT id, # AS d FROM t ORDER BY d",
+        "SELECT id, rank() OVER (ORDER BY #) FROM t ORDER BY #",
+        "SELECT id FROM t WHERE # < 6 ORDER BY 1 - # DESC, id",
+        "SELECT id, title FROM t JOIN d USING (doc) ORDER BY #",
+        "SELECT doc, min(#) FROM t GROUP BY doc ORDER BY 2"
+      })
+  void a_cursor_without_a_limit_is_exact(String form) {
+    String query = form.replace("#", "(v <-> '" + Arrays.toString(target) + "')");
     sql.run("BEGIN");
-    sql.run("DECLARE c CURSOR FOR " + query);
-    List<List<Object>> rows = new ArrayList<>(sql.rows("FETCH 500 FROM c"));
-    assertEquals(sql.rows(query + " LIMIT 500"), rows);
-    assertNotEquals(sql.rows(query).subList(0, 500), rows);
-    rows.addAll(sql.rows("FETCH ALL FROM c"));
-    sql.run("COMMIT");
-    rows.sort(Comparator.comparing(row -> (Double) row.get(1)));
-    assertEquals(sql.rows(query), rows);
+    try {
+      String scans = sql.run(SCANS + " WHERE relname = 't'");
+      sql.run("DECLARE c CURSOR FOR " + query);
+      List<List<Object>> rows = new ArrayList<>(sql.rows("FETCH 10 FROM c"));
+      assertEquals(scans, sql.run(SCANS + " WHERE relname = 't'"));
+      rows.addAll(sql.rows("FETCH ALL FROM c"));
+      assertEquals(sql.rows(query), rows);
+    } finally {
+      sql.run("COMMIT");
+    }
+  }
+
+  /// The first column is the distance, and the second, if there is one, its rank.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "SELECT #, rank() OVER (ORDER BY #) FROM t WHERE % ORDER BY # LIMIT ?2",
+        "SELECT #, row_number() OVER (ORDER BY #, id) FROM t WHERE % LIMIT ?2",
+        "SELECT #, rank() OVER (ORDER BY #) FROM t JOIN d USING (doc) WHERE % ORDER BY # LIMIT ?2",
+        "SELECT * FROM (SELECT #, rank() OVER (ORDER BY #) AS r FROM t WHERE %) x WHERE r <= ?2",
+        "SELECT x FROM (SELECT # AS x, id FROM t WHERE % ORDER BY 1) near LIMIT ?2",
+        "SELECT x FROM (SELECT # AS x, id FROM t ORDER BY 1) near WHERE % LIMIT ?2",
+        "SELECT # FROM t WHERE % ORDER BY 1, id LIMIT ?2"
+      })
+  void a_missed_row_is_never_out_of_order(String form) {
+    for (String filter : List.of("true", "id % 7 = 0")) {
+      int passing = sql.ids("SELECT id FROM t WHERE " + filter).size();
+      String query = form.replace("#", "(v <-> ?1)").replace("%", filter);
+      assertTrue(sql.run("EXPLAIN " + query, target, 10).contains("ranked by"), query);
+      for (int limit : List.of(10, 200, passing - 1, passing, passing + 100)) {
+        List<List<Object>> rows = sql.rows(query, target, limit);
+        assertEquals(Math.min(limit, passing), rows.size());
+        for (int i = 1; i < rows.size(); i++) {
+          List<Object> row = rows.get(i);
+          assertTrue((Double) rows.get(i - 1).getFirst() < (Double) row.getFirst(), "row " + i);
+          assertTrue(row.size() == 1 || row.get(1).equals(i + 1L), "row " + i);
+        }
+      }
+    }
   }
 
   @Test

@@ -235,12 +235,14 @@ public sealed interface Access {
 
   /// Reads the rows that satisfy a condition in the order of a derived index.
   ///
+  /// @param complete whether no row may be found late, which rules out a graph
   /// @param condition what a row must satisfy besides the ranking's own conditions
   /// @param filters accesses that each find all wanted rows
   /// @param fallback finds the rows to sort if the index turns out to cost more
   /// @param fallbackConditions what the fallback's rows must satisfy
   record Ranked(
       Ranking ranking,
+      boolean complete,
       Scalar condition,
       List<Access> filters,
       Access fallback,

@@ -123,6 +123,7 @@ public final class PlanText {
               + (r.cutoff() == null ? "" : " up to " + of(r.cutoff().last()));
       case Rel.Sort r ->
           "Sort by " + order(r.keys()) + presorted(r.keys().subList(0, r.presorted()));
+      case Rel.Reorder r -> "Reorder by " + order(r.keys());
       case Rel.Limit r ->
           "Limit "
               + of(r.count())

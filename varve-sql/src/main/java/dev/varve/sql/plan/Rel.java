@@ -221,6 +221,10 @@ public sealed interface Rel {
     }
   }
 
+  /// Restores the order of an input that has it from a vector index, apart from the rows that the
+  /// index found late. It may drop those.
+  record Reorder(Rel input, List<SortKey> keys) implements Unary {}
+
   /// Skips `offset` rows and returns `count` rows. A null value means no restriction.
   record Limit(Rel input, Scalar count, Scalar offset) implements Unary {}
 

@@ -33,7 +33,8 @@ public interface DerivedIndex {
     ///
     /// @param operands the query, its options, and an array of the wanted tenants or null for all
     /// @param expected the number of hits that will probably be read, or 0. It changes no hit.
-    @Nullable Ranking rank(@Nullable Object[] operands, int expected);
+    /// @param complete whether scores must never rise, and must bound the distances for certain
+    @Nullable Ranking rank(@Nullable Object[] operands, int expected, boolean complete);
 
     /// Compares the index with the rows, and returns the number of occurrences of each problem.
     Map<String, Long> verify();

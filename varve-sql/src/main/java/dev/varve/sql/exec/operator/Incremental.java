@@ -33,7 +33,11 @@ final class Incremental extends Operator.Pipe {
   public void open(long expectedRows) {
     super.open(expectedRows);
     wanted = expectedRows;
-    chunks.reset(Math.clamp(expectedRows, 1, MAX_CHUNK_ROWS));
+    // The reader of a cursor expects all rows, but may stop early.
+    chunks.reset(
+        expectedRows == ALL_ROWS
+            ? firstBatch(expectedRows)
+            : Math.clamp(expectedRows, 1, MAX_CHUNK_ROWS));
   }
 
   @Override

@@ -32,6 +32,7 @@ final class Minimums {
           r.keys().isEmpty() ? SPILLING_BYTES : SPILLING_BYTES + Partitions.BUFFER_BYTES;
       case Rel.SortedJoin _, Rel.Recursive _ -> 3 * SPILLING_BYTES;
       case Rel.Sort _,
+          Rel.Reorder _,
           Rel.Window _,
           Rel.BestOfGroups _,
           Rel.FirstOfGroups _,

@@ -228,6 +228,12 @@ public final class OperatorBuilder {
           case Rel.Functions r -> functions(r, among(r.columns(), needed));
           case Rel.Aggregate r -> aggregate(r, needed);
           case Rel.Sort r -> sort(r, needed, false);
+          case Rel.Reorder r -> {
+            Node input = narrow(r.input(), plus(needed, SortKey.columns(r.keys())));
+            yield new Node(
+                new Reorder(workspace, input.operator, RowOrder.of(r.keys(), input.layout)),
+                input.layout);
+          }
           case Rel.Limit r -> limit(r, needed);
           case Rel.Window r -> window(r, needed);
           case Rel.GapFill r -> gapFill(r, needed);

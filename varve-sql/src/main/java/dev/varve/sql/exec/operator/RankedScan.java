@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An index yields hits in nearly the right order, each with a least distance. A row waits in a
 /// buffer until that of the next hit exceeds its own, which makes the order exact. A row that is
-/// found only after worse ones were returned is *late*, and comes after all others. Once hits have
-/// cost as much as a sort would, the remaining rows come from a sort.
+/// found only after worse ones were returned is *late*, and comes after all others. The plan sorts
+/// or drops it; see [Rel.Reorder]. Once hits have cost as much as a sort would, the remaining rows
+/// come from a sort.
 final class RankedScan extends Operator {
   private static final int HITS_MAX = 1 << 15;
 
@@ -53,6 +54,7 @@ final class RankedScan extends Operator {
   private final Environment environment;
   private final Table table;
   private final Access.Ranking ranking;
+  private final boolean complete;
   private final Evaluator[] operands;
   private final IndexFilters filters;
   private final RankedRows rows;
@@ -67,6 +69,7 @@ final class RankedScan extends Operator {
     Access.Ranked access = (Access.Ranked) scan.access();
     table = scan.table();
     ranking = access.ranking();
+    complete = access.complete();
     operands = builder.constants(ranking.operands());
     filters = new IndexFilters(builder, scan, access.filters());
     rows = new RankedRows(environment, builder, scan, layout);
@@ -159,7 +162,7 @@ final class RankedScan extends Operator {
         return null;
       }
       statement.reads().countScan(table, ranking.index());
-      return statement.derived(table, ranking.index()).rank(values, (int) expected);
+      return statement.derived(table, ranking.index()).rank(values, (int) expected, complete);
     }
 
     @Nullable Row next() {

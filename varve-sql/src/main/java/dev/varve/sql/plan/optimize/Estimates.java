@@ -79,6 +79,9 @@ final class Estimates {
   /// Whether a decision has asked for the statistics of a table.
   boolean hadChoices;
 
+  /// Whether a ranked scan that is planned now must miss no row, because it may be read to its end.
+  boolean completeRanks;
+
   private boolean joins;
 
   /// The columns of the table whose stored rows are being estimated, or none.
@@ -327,14 +330,11 @@ final class Estimates {
                 .limit(Measure.Share.VALUES_MAX)
                 .toList();
     if (!operands.stream()
-        .allMatch(
-            each ->
-                isComparable(
-                        array != null && each.type().isArray()
-                            ? each.type().element()
-                            : each.type(),
-                        column.type())
-                    && Folding.isFixed(each))) {
+        .allMatch(each ->
+            isComparable(
+                    array != null && each.type().isArray() ? each.type().element() : each.type(),
+                    column.type())
+                && Folding.isFixed(each))) {
       return Double.NaN;
     }
     if (array == null && first.op() == Op.EQ && known.common().isEmpty()) {

@@ -128,7 +128,10 @@ public final class Optimizer {
     Rel plan =
         apart(
                 () -> {
-                  Candidate first = logical == cursor ? ranked(logical, CURSOR_ROWS) : null;
+                  Candidate first =
+                      logical == cursor
+                          ? withCompleteRanks(true, () -> ranked(logical, CURSOR_ROWS))
+                          : null;
                   return first != null ? first : plan(logical, List.of(), goal);
                 })
             .plan();
@@ -262,7 +265,13 @@ public final class Optimizer {
           case Rel.Window r -> window(r, filters, goal);
           case Rel.Sort r -> sort(r, filters, goal);
           case Rel.Limit r ->
-              new LateSubqueries(estimates).apply(estimates.filter(limit(r), filters));
+              new LateSubqueries(estimates)
+                  .apply(
+                      estimates.filter(
+                          estimates.completeRanks
+                              ? withCompleteRanks(false, () -> limit(r))
+                              : limit(r),
+                          filters));
           case Rel.Union r -> new UnionPlanner(this, estimates, r, false).plan(filters, goal);
           case Rel.GapFill r -> gapFill(r, filters);
           case Rel.CommonScan r ->
@@ -307,6 +316,7 @@ public final class Optimizer {
               Rel.HashLookup _,
               Rel.BestOfGroups _,
               Rel.FirstOfGroups _,
+              Rel.Reorder _,
               Rel.TopOfGroups _ ->
               throw new IllegalArgumentException("already optimized");
         };
@@ -705,6 +715,15 @@ public final class Optimizer {
         window, before, after, goal, estimates.filter(general, after), all.rows());
   }
 
+  private <T extends @Nullable Candidate> T withCompleteRanks(
+      boolean complete, Supplier<T> planner) {
+    boolean before = estimates.completeRanks;
+    estimates.completeRanks = complete;
+    T planned = planner.get();
+    estimates.completeRanks = before;
+    return planned;
+  }
+
   private Candidate sort(Rel.Sort sort, List<Scalar> filters, Goal outer) {
     boolean satisfies =
         Collections.indexOfSubList(SortKey.distinct(sort.keys()), SortKey.distinct(outer.order()))
@@ -729,7 +748,9 @@ public final class Optimizer {
             .improve(plan(sort.input(), filters, goal), sort.input(), filters);
     input = streams.sort(sort.input(), filters, goal, input);
     return estimates.candidate(
-        input.ordered() ? input.plan() : new Rel.Sort(input.plan(), sort.keys()),
+        input.ordered()
+            ? SearchPlanner.inOrder(input.plan(), sort.keys())
+            : new Rel.Sort(input.plan(), sort.keys()),
         input.rows(),
         goal.cost(input),
         goal.cost(input),
@@ -772,9 +793,11 @@ public final class Optimizer {
     Candidate page = limit.offset() == Scalars.NULL ? null : ranked(limit.input(), count);
     Candidate input = page != null ? page : plan(limit.input(), List.of(), goal);
     if (sort != null && SearchPlanner.isRanked(input.plan())) {
-      // A page that reaches the end of a ranked scan may hold its late rows.
+      // A page that reaches the end of a ranked scan may hold its late rows. Moving those to their
+      // places in the whole order would make that page overlap the one before.
       double rows = Math.min(count, input.rows());
-      Rel limited = new Rel.Limit(input.plan(), limit.count(), limit.offset());
+      Rel unsorted = input.plan() instanceof Rel.Reorder reorder ? reorder.input() : input.plan();
+      Rel limited = new Rel.Limit(unsorted, limit.count(), limit.offset());
       return estimates.candidate(
           new Rel.Sort(estimates.candidate(limited, rows, 0, false).plan(), sort.keys()),
           rows,

@@ -205,6 +205,7 @@ final class ScanPlanner {
     Access access =
         new Access.Ranked(
             ranking,
+            estimates.completeRanks,
             Scalars.join(Op.AND, Estimates.cheapFirst(rest)),
             filters,
             best,

@@ -42,6 +42,23 @@ record SearchPlanner(
         || Rels.inputs(plan).stream().anyMatch(SearchPlanner::isRanked);
   }
 
+  /// Makes the order of a plan exact, if it comes from a vector index.
+  static Rel inOrder(Rel plan, List<SortKey> keys) {
+    return hasLateRows(plan) ? new Rel.Reorder(plan, keys) : plan;
+  }
+
+  private static boolean hasLateRows(Rel plan) {
+    return switch (plan) {
+      case Rel.Scan scan ->
+          scan.access() instanceof Access.Ranked ranked
+              && !ranked.complete()
+              && ranked.ranking().distance() != Scalars.NULL;
+      case Rel.Reorder _ -> false;
+      case Rel.Sort sort when sort.presorted() == 0 -> false;
+      default -> Rels.inputs(plan).stream().anyMatch(SearchPlanner::hasLateRows);
+    };
+  }
+
   /// Returns whether a join should start with a ranked scan, because it would otherwise read the
   /// whole table, or compute more distances than it has to test hits.
   static boolean isWorthRanking(

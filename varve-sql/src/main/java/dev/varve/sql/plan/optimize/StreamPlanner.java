@@ -212,7 +212,8 @@ final class StreamPlanner {
     if (rows == null || !rows.ordered()) {
       return general;
     }
-    Rel plan = new Rel.Window(rows.plan(), spec, window.calls(), cutoff);
+    Rel plan =
+        new Rel.Window(SearchPlanner.inOrder(rows.plan(), keys), spec, window.calls(), cutoff);
     double passing = cutoff == null ? general.rows() : Math.min(general.rows(), needed);
     Candidate numbered =
         estimates.candidate(plan, cutoff == null ? rows.rows() : needed, 0, ordered);
