@@ -6,9 +6,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.storage.DerivedIndex;
-import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.DerivedStorage;
-import dev.varve.sql.storage.DerivedView;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -17,7 +15,7 @@ import dev.varve.sql.type.json.JsonbType;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE TEXT INDEX`: an inverted index on one or more text columns.
-record TextKind(Resources resources, PluginAnalyzers plugins) implements DerivedKind {
+record TextKind(Resources resources, PluginAnalyzers plugins) implements LuceneKind {
   static final String NAME = Analyzers.INDEX_KIND;
 
   @Override
@@ -59,18 +57,8 @@ record TextKind(Resources resources, PluginAnalyzers plugins) implements Derived
   }
 
   @Override
-  public boolean acceptsComputed() {
-    return true;
-  }
-
-  @Override
   public void requireAnalyzer(String name) {
     var _ = TextAnalyzer.named(name, plugins, "the column");
-  }
-
-  @Override
-  public long storedBytes(DerivedView view) {
-    return Manifest.decode(view.get(Manifest.KEY)).bytes();
   }
 
   @Override

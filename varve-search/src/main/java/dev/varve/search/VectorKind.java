@@ -3,14 +3,14 @@ package dev.varve.search;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.storage.DerivedIndex;
-import dev.varve.sql.storage.DerivedKind;
 import dev.varve.sql.storage.DerivedStorage;
-import dev.varve.sql.storage.DerivedView;
+import dev.varve.sql.type.SqlException;
+import dev.varve.sql.type.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// `CREATE VECTOR INDEX`: an HNSW graph on one column or expression. It also serves pgvector's
 /// methods `hnsw` and `ivfflat`.
-record VectorKind(Resources resources) implements DerivedKind {
+record VectorKind(Resources resources) implements LuceneKind {
   static final String NAME = "vector";
 
   @Override
@@ -24,13 +24,8 @@ record VectorKind(Resources resources) implements DerivedKind {
   }
 
   @Override
-  public boolean acceptsComputed() {
-    return true;
-  }
-
-  @Override
-  public long storedBytes(DerivedView view) {
-    return Manifest.decode(view.get(Manifest.KEY)).bytes();
+  public void requireAnalyzer(String name) {
+    throw new SqlException(SqlState.INVALID_PARAMETER_VALUE, "a vector index has no analyzer");
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,22 +18,26 @@ import org.junit.jupiter.api.io.TempDir;
 /// Indexes whose manifest names an earlier format. The releases' fixtures have real ones.
 @Tag("slow")
 final class ConversionTest {
-  private static final List<String> INDEXES = List.of("words", "near");
+  static final List<String> INDEXES = List.of("words", "near");
 
   @TempDir Path directory;
 
-  private static boolean isObsolete(Sql sql, String index) {
+  static boolean isObsolete(Sql sql, String index) {
     return Manifest.decode(sql.stored().get(sql.keys(index, 1).from())).isObsolete();
   }
 
   @BeforeEach
-  void createOldIndexes() {
-    try (Sql sql = new Sql(Database.open(directory))) {
+  void create() {
+    createOldIndexes(() -> new Sql(Database.open(directory)));
+  }
+
+  static void createOldIndexes(Supplier<Sql> open) {
+    try (Sql sql = open.get()) {
       Notes.create(sql);
       Notes.insert(sql, 300);
       INDEXES.forEach(sql::optimize);
     }
-    try (Sql sql = new Sql(Database.open(directory))) {
+    try (Sql sql = open.get()) {
       for (String index : INDEXES) {
         byte[] key = sql.keys(index, 1).from();
         sql.stored().put(key, ByteBuffer.wrap(sql.stored().get(key)).putInt(0, 1).array());
@@ -42,7 +47,6 @@ final class ConversionTest {
 
   @Test
   void a_read_only_store_answers_from_the_rows() {
-
     try (Sql sql = new Sql(Database.owning(Varve.builder(directory).readOnly().open()))) {
       Notes.compare(sql);
       assertEquals("5", sql.run("SELECT id FROM t WHERE KNN_SEARCH(v, [5, 3], 1)"));

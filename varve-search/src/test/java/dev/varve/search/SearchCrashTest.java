@@ -1,6 +1,7 @@
 package dev.varve.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.Varve;
@@ -26,9 +27,9 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The crash harness for text and vector indexes. It cuts the power during writes, builds, indexing
-/// and merges. Each image must hold every acknowledged commit, answer like a scan, and leak no
-/// blocks.
+/// The crash harness for text and vector indexes. It cuts the power during writes, builds,
+/// indexing, merges, conversions and erasures. Each image must hold every acknowledged commit,
+/// answer like a scan, and leak no blocks.
 @Tag("slow")
 class SearchCrashTest {
   private static final List<String> MAINTENANCE =
@@ -44,6 +45,7 @@ class SearchCrashTest {
   /// One statement can leave more images than the heap holds, so only this many wait for recovery.
   private final Semaphore images = new Semaphore(32);
 
+  private final MemoryFileSystem disk = new MemoryFileSystem();
   private final Queue<Cut> cuts = new ConcurrentLinkedQueue<>();
   private final List<String> states = new CopyOnWriteArrayList<>();
 
@@ -58,9 +60,15 @@ class SearchCrashTest {
   }
 
   @Test
+  void power_cuts_leave_the_old_or_the_converted_index() {
+    runWithConversion(1, 2);
+  }
+
+  @Test
   @Tag("soak")
   void power_cuts_at_every_file_operation() {
     new SearchCrashTest().runWithTenants(0, 1);
+    new SearchCrashTest().runWithConversion(0, 1);
     for (int seed = 0; seed < Integer.getInteger("seeds", 3); seed++) {
       new SearchCrashTest().run(seed, 24, 1);
     }
@@ -130,6 +138,26 @@ class SearchCrashTest {
         });
   }
 
+  private void runWithConversion(long seed, int oneIn) {
+    ConversionTest.createOldIndexes(() -> open(disk));
+    run(
+        seed,
+        oneIn,
+        (sql, random) -> {
+          states.add(dump(sql));
+          for (String index : ConversionTest.INDEXES) {
+            Notes.change(sql, random);
+            states.add(dump(sql));
+            sql.optimize(index);
+            assertFalse(ConversionTest.isObsolete(sql, index));
+            Notes.change(sql, random);
+            states.add(dump(sql));
+            sql.database().store().flush();
+            checkAll();
+          }
+        });
+  }
+
   private static void compareTenants(Sql sql) {
     for (int tenant = 0; tenant < 2; tenant++) {
       assertEquals(
@@ -145,7 +173,6 @@ class SearchCrashTest {
   }
 
   private void run(long seed, int oneIn, BiConsumer<Sql, Random> workload) {
-    MemoryFileSystem disk = new MemoryFileSystem();
     Random random = new Random(seed);
     Random faults = new Random(~seed);
     AtomicInteger operations = new AtomicInteger();
@@ -158,7 +185,7 @@ class SearchCrashTest {
                       if (operation.kind().changes()
                           && !states.isEmpty()
                           && operations.incrementAndGet() % oneIn == 0) {
-                        cut(disk, faults, "seed " + seed + " at " + operation);
+                        cut(faults, "seed " + seed + " at " + operation);
                       }
                     }))) {
       workload.accept(sql, random);
@@ -167,7 +194,7 @@ class SearchCrashTest {
     assertTrue(operations.get() > 5 * oneIn, "too few power cuts");
   }
 
-  private void cut(MemoryFileSystem disk, Random random, String label) {
+  private void cut(Random random, String label) {
     CrashImage.Mode[] modes = CrashImage.Mode.values();
     CrashImage image = new CrashImage(random.nextLong(), modes[random.nextInt(modes.length)]);
     images.acquireUninterruptibly();

@@ -164,9 +164,18 @@ final class TenantTest {
   @CsvSource({
     "INT, 7, 7::bigint",
     "UUID, md5('a')::uuid, upper(md5('a'))::uuid",
-    "VARCHAR(3), lower('A'), chr(97)"
+    "VARCHAR(3), lower('A'), chr(97)",
+    "INT, 7, 7.00",
+    "INT, 7, 7::float8",
+    "TEXT, chr(97), chr(97)::char(3)",
+    "VARCHAR(3), chr(97) || chr(32), chr(97)::char(3)",
+    "TEXT, chr(97), chr(97)::name",
+    "TEXT, chr(97), chr(65) COLLATE caseless",
+    "TEXT, chr(97), ANY (ARRAY[chr(65) COLLATE caseless])",
+    "TEXT, chr(97), chr(97)::citext"
   })
   void tenants_of_each_type(String type, String stored, String wanted) {
+    createTypes();
     sql.run("CREATE TABLE t (id INT, owner " + type + ", s TEXT, v VECTOR(2))");
     sql.run("INSERT INTO t VALUES (1, " + stored + ", 'mug', [1, 1])");
     sql.run("CREATE TEXT INDEX ON t (s) WITH (tenant = owner)");
@@ -174,6 +183,48 @@ final class TenantTest {
     String filter = "AND owner = " + wanted;
     assertEquals("1 0.13076", sql.run(RANKED.formatted("t", filter), "mug"));
     assertEquals("1", sql.run(NEAREST.formatted("t", filter)));
+  }
+
+  private void createTypes() {
+    sql.run("CREATE EXTENSION citext");
+    sql.run("CREATE DOMAIN padded AS char(3)");
+    sql.run(
+        "CREATE COLLATION caseless (provider = icu, locale = 'und-u-ks-level2', deterministic ="
+            + " false)");
+  }
+
+  /// Equal values of these types can have different texts.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"char(3)", "padded", "citext", "numeric", "float8", "text COLLATE caseless"})
+  void a_type_that_would_split_a_tenant_is_rejected(String type) {
+    createTypes();
+    sql.run("CREATE TABLE t (owner " + type + ", other INT, s TEXT, v VECTOR(2))");
+    for (String index : List.of("TEXT INDEX i ON t (s)", "VECTOR INDEX i ON t (v)")) {
+      sql.rejects("tenant column must be", "CREATE " + index + " WITH (tenant = owner)");
+      sql.run("CREATE " + index + " WITH (tenant = other)");
+      sql.rejects(
+          "tenant column must be", "ALTER TABLE t ALTER other TYPE " + type + " USING NULL");
+      sql.run("DROP INDEX i");
+    }
+  }
+
+  @Test
+  void null_is_a_tenant_of_its_own() {
+    sql.run("CREATE TABLE t (id INT, owner TEXT, s TEXT, v VECTOR(2))");
+    sql.run("INSERT INTO t VALUES (1, NULL, 'mug', [1, 1])");
+    sql.run("INSERT INTO t VALUES (2, '', 'mug', [1, 2]), (3, '-', 'mug', [1, 3])");
+    sql.run("INSERT INTO t VALUES (4, 'null', 'mug', [1, 4])");
+    sql.run("CREATE TEXT INDEX ON t (s) WITH (tenant = owner)");
+    sql.run("CREATE VECTOR INDEX ON t (v) WITH (tenant = owner)");
+    for (String filter : List.of("AND owner IS NULL", "AND owner IS NOT DISTINCT FROM NULL")) {
+      assertEquals("1 0.13076", sql.run(RANKED.formatted("t", filter), "mug"));
+      assertEquals("1", sql.run(NEAREST.formatted("t", filter)));
+    }
+    String either = "AND (owner = '' OR owner IS NULL)";
+    assertEquals("1 0.13076 2 0.13076", sql.run(RANKED.formatted("t", either), "mug"));
+    assertEquals(2, sql.rows(NEAREST.formatted("t", either)).size());
+    assertEquals(4, sql.rows(NEAREST.formatted("t", "")).size());
   }
 
   @Test

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What was declared about a table and cannot change a result: storage options, and the collations
-/// that order as the default does. The system tables show it, so that tools find what they wrote.
-/// The [Analyzers] of columns are stored in the same way.
+/// The options that were declared for a table and its parts. The system tables show them, so that
+/// tools find what they wrote. Storage options, and collations that order as the default does,
+/// cannot change a result. The [Analyzers] of columns decide what `MATCH` finds.
 ///
 /// @param parts names and values in their declared order, by [part][Entry#comments] of the entry
 public record Hints(Map<String, Map<String, String>> parts) {

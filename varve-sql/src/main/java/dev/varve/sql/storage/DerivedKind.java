@@ -32,9 +32,7 @@ public interface DerivedKind extends IndexKind {
   default void requireAvailable(Index index) {}
 
   /// Throws `SqlException` unless this kind has an analyzer of that name.
-  default void requireAnalyzer(String name) {
-    throw new UnsupportedOperationException("a " + name() + " index has no analyzers");
-  }
+  void requireAnalyzer(String name);
 
   /// Throws `SqlException` if the values cannot be indexed. Runs before the commit.
   default void check(Index index, @Nullable Object[] values) {}
