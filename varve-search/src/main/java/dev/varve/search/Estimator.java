@@ -22,7 +22,10 @@ final class Estimator {
   private final double length;
   private double low;
   private double step;
-  private double levels;
+
+  /// The sum of the query's rounded elements.
+  private double total;
+
   private double constant;
   private double error;
 
@@ -58,7 +61,7 @@ final class Estimator {
       int level = (int) ((moved[i] - low) * perStep + 0.5);
       double rounding = moved[i] - (low + step * level);
       CodeWidth.putInQuery(query, i, level);
-      levels += level;
+      total += low + step * level;
       errors += rounding * rounding;
       constant += moved[i] * (products ? centre[i] : moved[i] - 2 * rounding);
     }
@@ -74,9 +77,7 @@ final class Estimator {
     double codeLow = Float.intBitsToFloat((int) code[words]);
     double codeStep = stepOf(code);
     long sum = code[words + 1] >>> 32 & 0xff_ffff;
-    double product =
-        low * (codeLow * target.length + codeStep * sum)
-            + step * (codeLow * levels + codeStep * width.dot(code, query));
+    double product = codeLow * total + codeStep * (low * sum + step * width.dot(code, query));
     return (float) (products ? -(constant + product) : constant + constantOf(code) - 2 * product);
   }
 

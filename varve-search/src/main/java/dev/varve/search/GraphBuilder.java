@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.lucene.search.TaskExecutor;
 import org.apache.lucene.util.IORunnable;
@@ -16,6 +17,10 @@ import org.apache.lucene.util.hnsw.UpdateableRandomVectorScorer;
 ///
 /// Copies of a vector are left out at first, and then form a chain that hangs from the original.
 final class GraphBuilder {
+  /// Runs each task on a new thread.
+  static final Executor THREADS =
+      task -> Thread.ofPlatform().daemon().name("varve-graph-builder").start(task);
+
   private static final int THREADS_MAX = 16;
   private static final int NODES_PER_THREAD_MIN = 2048;
 
@@ -75,9 +80,7 @@ final class GraphBuilder {
       var builder = new GraphBuilder(graph, repeats, scorers.get(), options.efConstruction);
       workers.add(() -> builder.addAll(next, checkAborted));
     }
-    var _ =
-        new TaskExecutor(Thread.ofPlatform().daemon().name("varve-graph-builder")::start)
-            .invokeAll(workers);
+    var _ = new TaskExecutor(THREADS).invokeAll(workers);
     chainCopies(graph, repeats);
     return graph;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.lucene.util.ArrayUtil;
+import org.apache.lucene.util.LongHeap;
 import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
@@ -21,12 +22,15 @@ final class SegmentSearch {
 
   private static final int FIRST_SCANNED_NODES = 64;
 
+  /// A search with the default beam rarely outgrows heaps of this size.
+  private static final int HEAP_ENTRIES = 256;
+
   final SegmentCodes codes;
   private final VectorFile.Range range;
   private final Runnable checkCancelled;
 
   /// The nodes that have not been taken, by floor.
-  private NodeHeap found = new NodeHeap();
+  private final LongHeap found = Nodes.heap(HEAP_ENTRIES);
 
   private @Nullable Walk walk;
 
@@ -66,11 +70,11 @@ final class SegmentSearch {
 
   /// Returns the floor of the next document.
   float floor() {
-    return NodeHeap.value(found.top());
+    return Nodes.value(found.top());
   }
 
   int next() throws IOException {
-    int node = (int) found.remove();
+    int node = (int) found.pop();
     taken++;
     if (walk != null) {
       walked.add(node);
@@ -85,7 +89,7 @@ final class SegmentSearch {
       if (isWorthWalking(wider)) {
         walk.widen(wider);
       } else {
-        found = new NodeHeap();
+        found.clear();
       }
     }
     if (found.size() == 0) {
@@ -96,19 +100,19 @@ final class SegmentSearch {
 
   /// Finds the best nodes after those of the last scan. Its memory does not grow with the range.
   private void scan() throws IOException {
-    NodeHeap best = new NodeHeap();
+    LongHeap best = Nodes.heap(Math.min(scanSize, range.count()) + 1);
     for (int node = 0; scanned != Long.MAX_VALUE && node < range.count(); node++) {
       if (node % 1024 == 0) {
         checkCancelled.run();
       }
       if (codes.isLive(range.first() + node)) {
-        long entry = NodeHeap.entry(codes.floor(codes.estimate(range.first() + node)), node);
+        long entry = Nodes.entry(codes.floor(codes.estimate(range.first() + node)), node);
         if (entry > scanned
             && (best.size() < scanSize || ~entry > best.top())
             && !walked.contains(node)) {
-          best.add(~entry);
+          best.push(~entry);
           if (best.size() > scanSize) {
-            best.remove();
+            best.pop();
           }
         }
       }
@@ -116,7 +120,7 @@ final class SegmentSearch {
     scanned = best.size() < scanSize ? Long.MAX_VALUE : ~best.top();
     scanSize = Math.min(16 * scanSize, 1 << 16);
     while (best.size() > 0) {
-      found.add(~best.remove());
+      found.push(~best.pop());
     }
   }
 
@@ -128,10 +132,10 @@ final class SegmentSearch {
     private final int[] links;
 
     /// The nodes whose links are yet to be followed.
-    private final NodeHeap frontier = new NodeHeap();
+    private final LongHeap frontier = Nodes.heap(HEAP_ENTRIES);
 
     /// The complements of the best live nodes, so that the worst is on top.
-    private final NodeHeap beam = new NodeHeap();
+    private final LongHeap beam;
 
     /// The nodes that have left the beam, and the complements of the numbers of those that were too
     /// far to enter it. A wider beam reconsiders both.
@@ -146,6 +150,7 @@ final class SegmentSearch {
     Walk(StoredGraph graph, int width, int linksMax) throws IOException {
       this.graph = graph;
       this.width = width;
+      beam = Nodes.heap(width);
       links = new int[linksMax];
       int start = descend();
       visited[start >>> 6] |= 1L << start;
@@ -159,10 +164,10 @@ final class SegmentSearch {
       codes.prefetch(first, entries, entries.length);
       long nearest = Long.MAX_VALUE;
       for (int entry : entries) {
-        nearest = Math.min(nearest, NodeHeap.entry(codes.estimate(first + entry), entry));
+        nearest = Math.min(nearest, Nodes.entry(codes.estimate(first + entry), entry));
       }
       int best = (int) nearest;
-      float cost = NodeHeap.value(nearest);
+      float cost = Nodes.value(nearest);
       for (int level = graph.place.level() - 1; level > 0; level--) {
         for (int from = -1; from != best; ) {
           from = best;
@@ -180,13 +185,13 @@ final class SegmentSearch {
 
     private void converge() throws IOException {
       checkCancelled.run();
-      while (frontier.size() > 0 && NodeHeap.value(frontier.top()) <= limit) {
-        long parent = frontier.remove();
+      while (frontier.size() > 0 && Nodes.value(frontier.top()) <= limit) {
+        long parent = frontier.pop();
         int count = unvisitedLinks((int) parent);
         codes.prefetch(first, links, count);
         for (int i = 0; i < count; i++) {
           float cost = codes.estimate(first + links[i]);
-          if (cost == NodeHeap.value(parent) && codes.hasSameCode(first + (int) parent)) {
+          if (cost == Nodes.value(parent) && codes.hasSameCode(first + (int) parent)) {
             // Copies take no place in the beam, so that they cannot end the search early.
             accept(links[i], cost);
           } else {
@@ -213,27 +218,27 @@ final class SegmentSearch {
       if (!(cost < limit) && beam.size() == width) {
         keep((long) NumericUtils.floatToSortableInt(cost) << 32 | Integer.toUnsignedLong(~node));
       } else if (accept(node, cost)) {
-        enter(NodeHeap.entry(cost, node));
+        enter(Nodes.entry(cost, node));
       }
     }
 
     /// Takes the node that was estimated last, and returns whether it is live.
     private boolean accept(int node, float cost) {
-      frontier.add(NodeHeap.entry(cost, node));
+      frontier.push(Nodes.entry(cost, node));
       boolean live = codes.isLive(first + node);
       if (live) {
-        found.add(NodeHeap.entry(codes.floor(cost), node));
+        found.push(Nodes.entry(codes.floor(cost), node));
       }
       return live;
     }
 
     private void enter(long entry) {
       if (beam.size() < width) {
-        beam.add(~entry);
+        beam.push(~entry);
       } else {
-        keep(~entry > beam.top() ? ~beam.replace(~entry) : entry);
+        keep(Nodes.displace(beam, entry));
       }
-      limit = beam.size() < width ? Float.POSITIVE_INFINITY : NodeHeap.value(~beam.top());
+      limit = beam.size() < width ? Float.POSITIVE_INFINITY : Nodes.value(~beam.top());
     }
 
     private void keep(long entry) {
@@ -244,21 +249,21 @@ final class SegmentSearch {
     /// Moves the best spare nodes into the beam, and goes on from them.
     void widen(int wider) throws IOException {
       int added = Math.min(spares, wider - beam.size());
-      NodeHeap best = new NodeHeap();
+      LongHeap best = Nodes.heap(added);
       int rest = 0;
       for (int i = 0; i < spares; i++) {
         long entry = spare[i];
         if (best.size() < added) {
-          best.add(~entry);
+          best.push(~entry);
         } else {
-          spare[rest++] = ~entry > best.top() ? ~best.replace(~entry) : entry;
+          spare[rest++] = Nodes.displace(best, entry);
         }
       }
       spares = rest;
       width = wider;
       limit = Float.POSITIVE_INFINITY;
       while (best.size() > 0) {
-        long entry = ~best.remove();
+        long entry = ~best.pop();
         if ((int) entry >= 0) {
           enter(entry);
         } else {

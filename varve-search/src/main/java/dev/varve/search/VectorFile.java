@@ -34,6 +34,7 @@ final class VectorFile implements Closeable {
   final NavigableMap<Integer, StoredGraph.Place> graphs = new TreeMap<>();
 
   private final BlockInput input;
+  private final long codeBytes;
 
   private VectorFile(VectorSpace space, BlockInput input) throws IOException {
     this.input = input;
@@ -47,6 +48,7 @@ final class VectorFile implements Closeable {
     float[] centre = new float[width == CodeWidth.FLOAT ? 0 : space.width()];
     in.readFloats(centre, 0, centre.length);
     book = new Codebook(space, width, centre, spread, lengthMax);
+    codeBytes = (long) Long.BYTES * book.codeLength();
     for (int count = in.readInt(); count > 0; count--) {
       StoredGraph.Place place = StoredGraph.Place.read(in);
       graphs.put(place.nodes().first(), place);
@@ -79,7 +81,7 @@ final class VectorFile implements Closeable {
 
   /// Returns where a document's code starts.
   long position(int document) {
-    return CODES_START + (long) document * Long.BYTES * book.codeLength();
+    return CODES_START + document * codeBytes;
   }
 
   @Override

@@ -31,6 +31,7 @@ import org.apache.lucene.search.PrefixQuery;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.TermInSetQuery;
 import org.apache.lucene.util.BytesRef;
+import org.apache.lucene.util.LongHeap;
 import org.jspecify.annotations.Nullable;
 
 /// One statement's searches in a vector index.
@@ -69,10 +70,10 @@ final class VectorSearch extends Search<float[]> {
     private final List<SegmentSearch> searches = new ArrayList<>();
 
     /// The searches that have more documents, by their numbers.
-    private final NodeHeap heads = new NodeHeap();
+    private final LongHeap heads = Nodes.heap(1);
 
     private final List<byte[]> recentKeys = new ArrayList<>();
-    private final NodeHeap recent = new NodeHeap();
+    private final LongHeap recent = Nodes.heap(1);
     private final List<byte[]> recentNulls = new ArrayList<>();
     private final List<byte[]> recentZeros = new ArrayList<>();
 
@@ -114,8 +115,7 @@ final class VectorSearch extends Search<float[]> {
       } else {
         VectorSpace space = layout.space;
         double scale = space.metric == Metric.DOT ? space.length(target) * space.length(vector) : 0;
-        recent.add(
-            NodeHeap.entry(space.floor(space.cost(target, vector), scale), recentKeys.size()));
+        recent.push(Nodes.entry(space.floor(space.cost(target, vector), scale), recentKeys.size()));
         recentKeys.add(key);
       }
     }
@@ -146,7 +146,7 @@ final class VectorSearch extends Search<float[]> {
 
     private void enqueue(int search) {
       if (searches.get(search).hasNext()) {
-        heads.add(NodeHeap.entry(searches.get(search).floor(), search));
+        heads.push(Nodes.entry(searches.get(search).floor(), search));
       }
     }
 
@@ -158,19 +158,19 @@ final class VectorSearch extends Search<float[]> {
 
     private @Nullable Hit take() throws IOException {
       while (heads.size() > 0 && (recent.size() == 0 || heads.top() < recent.top())) {
-        long head = heads.remove();
+        long head = heads.pop();
         SegmentSearch search = searches.get((int) head);
         byte[] key = search.codes.key(search.next());
         enqueue((int) head);
         if (!tail.contains(key)) {
-          return new Hit(key, -NodeHeap.value(head));
+          return new Hit(key, -Nodes.value(head));
         }
       }
       if (recent.size() == 0) {
         return null;
       }
-      long head = recent.remove();
-      return new Hit(recentKeys.get((int) head), -NodeHeap.value(head));
+      long head = recent.pop();
+      return new Hit(recentKeys.get((int) head), -Nodes.value(head));
     }
 
     @Override
