@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,14 +25,17 @@ import java.util.Random;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import org.apache.lucene.util.VectorUtil;
 import org.postgresql.PGConnection;
 
 /// Loads, indexes and searches vectors in a Varve server and in PostgreSQL with pgvector, through
 /// the PostgreSQL JDBC driver, and prints a Markdown table.
 ///
 /// The properties are `sets` (of `fashion`, `sift`, `embeddings` and `.fvecs` files), `rows`,
-/// `rounds` for loads, `seconds` for each kind of query, `memory` for `maintenance_work_mem`, and
-/// `servers`, which can leave one server out.
+/// `rounds` for loads, their `formats`, `seconds` for each kind of query, `beams` for `ef_search`,
+/// `memory` for `maintenance_work_mem`, and `servers`, which can leave one server out. With
+/// `directory`, the stores are kept, and `reuse` runs only the queries on them. `forms` adds other
+/// forms of a query on the first server, and `small` starts Varve with `--small`.
 public final class PgvectorBenchmark {
   private static final int ROWS = Integer.getInteger("rows", 30_000);
   private static final int ROUNDS = Integer.getInteger("rounds", 3);
@@ -39,7 +43,8 @@ public final class PgvectorBenchmark {
   private static final int QUERIES = 200;
 
   /// pgvector's default, and a wider search.
-  private static final List<Integer> BEAMS = List.of(40, 100);
+  private static final List<Integer> BEAMS =
+      list("beams", "40,100").stream().map(Integer::valueOf).toList();
 
   /// The brute-force search uses L2, so the vectors of a cosine set have length 1.
   private record DataSet(
@@ -58,9 +63,9 @@ public final class PgvectorBenchmark {
   public static void main(String[] args) throws Exception {
     try (ServerPair pair = new ServerPair()) {
       List<Connection> servers = new ArrayList<>();
-      for (String name : System.getProperty("servers", "varve,pgvector").split(",", -1)) {
+      for (String name : list("servers", "varve,pgvector")) {
         servers.add(name.equals("varve") ? pair.startVarve() : pair.startPostgres());
-        SearchBenchmark.execute(servers.getLast(), "CREATE EXTENSION vector");
+        SearchBenchmark.execute(servers.getLast(), "CREATE EXTENSION IF NOT EXISTS vector");
         SearchBenchmark.execute(servers.getLast(), "SET hnsw.iterative_scan = strict_order");
         String memory = System.getProperty("memory");
         if (memory != null) {
@@ -68,10 +73,15 @@ public final class PgvectorBenchmark {
         }
       }
       System.out.println("| data | step | Varve | pgvector | speed-up |\n|---|---|--:|--:|--:|");
-      for (String name : System.getProperty("sets", "fashion,sift,embeddings").split(",", -1)) {
+      for (String name : list("sets", "fashion,sift,embeddings")) {
         new PgvectorBenchmark(servers, read(name)).run();
       }
+      pair.printResidentMemory();
     }
+  }
+
+  private static List<String> list(String property, String otherwise) {
+    return List.of(System.getProperty(property, otherwise).split(",", -1));
   }
 
   private static DataSet read(String name) throws IOException {
@@ -145,8 +155,80 @@ public final class PgvectorBenchmark {
   }
 
   private void run() throws Exception {
-    load("text", text());
-    load("binary", binary());
+    if (!Boolean.getBoolean("reuse")) {
+      build();
+    }
+    size();
+    List<List<Long>> truth = nearest(_ -> true);
+    for (int beam : BEAMS) {
+      search("`ef_search` " + beam, beam, "", truth);
+    }
+    search(
+        "one row in five passes", BEAMS.getFirst(), "WHERE kind < 2", nearest(id -> id % 10 < 2));
+    if (Boolean.getBoolean("forms")) {
+      forms();
+    }
+  }
+
+  /// Prints the time of other forms of a query, as a multiple of that of the plain top ten.
+  private void forms() throws SQLException {
+    String distance = "(v %s ?::vector)".formatted(data.operator());
+    List<String> texts = data.queries().stream().map(Values::toText).toList();
+    // A tenth neighbour's distance, which lets some queries have fewer rows.
+    String threshold;
+    try (PreparedStatement tenth =
+        servers
+            .getFirst()
+            .prepareStatement("SELECT " + distance + " FROM t ORDER BY 1 LIMIT 1 OFFSET 9")) {
+      tenth.setString(1, texts.getFirst());
+      ResultSet row = tenth.executeQuery();
+      row.next();
+      threshold = row.getString(1);
+    }
+    List<String> forms =
+        List.of(
+            "SELECT id FROM t ORDER BY # LIMIT 10",
+            "SELECT id, rank() OVER (ORDER BY d) FROM (SELECT id, # AS d FROM t) x ORDER BY d"
+                + " LIMIT 10",
+            "SELECT id FROM (SELECT id, # AS d FROM t) x WHERE d < %s ORDER BY d LIMIT 10"
+                .formatted(threshold),
+            "SELECT id FROM t ORDER BY 1 - # DESC LIMIT 10",
+            "SELECT id FROM t ORDER BY # LIMIT 10 OFFSET 10",
+            "SELECT id / 5 FROM t GROUP BY 1 ORDER BY min(#) LIMIT 10",
+            "DECLARE c CURSOR FOR SELECT id FROM t ORDER BY # LIMIT 10; FETCH 10 FROM c; CLOSE c",
+            "DECLARE c CURSOR FOR SELECT id FROM t ORDER BY #; FETCH 10 FROM c; CLOSE c");
+    Connection server = servers.getFirst();
+    server.setAutoCommit(false);
+    List<Function<String, List<Long>>> searches = new ArrayList<>();
+    for (String form : forms) {
+      PreparedStatement query = server.prepareStatement(form.replace("#", distance));
+      searches.add(text -> execute(query, text));
+    }
+    SearchBenchmark.rates(texts, searches, SECONDS);
+    double[] rates = SearchBenchmark.rates(texts, searches, SECONDS);
+    server.setAutoCommit(true);
+    for (int i = 0; i < rates.length; i++) {
+      print(
+          "`" + forms.get(i).replace("#", "distance") + "`",
+          List.of(String.format(Locale.ROOT, "%,.0f/s", rates[i])),
+          rates[0] / rates[i]);
+    }
+  }
+
+  private static List<Long> execute(PreparedStatement query, String vector) {
+    try {
+      query.setString(1, vector);
+      query.execute();
+      return List.of();
+    } catch (SQLException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private void build() throws Exception {
+    for (String format : list("formats", "text,binary")) {
+      load(format, format.equals("text") ? text() : binary());
+    }
     time(
         "`CREATE INDEX`",
         1,
@@ -156,13 +238,6 @@ public final class PgvectorBenchmark {
                 server,
                 "CREATE INDEX t_v ON t USING hnsw (v vector_%s_ops) WITH (m = 16, ef_construction = 64)"
                     .formatted(data.opClass())));
-    size();
-    List<List<Long>> truth = nearest(_ -> true);
-    for (int beam : BEAMS) {
-      search("`ef_search` " + beam, beam, "", truth);
-    }
-    search(
-        "one row in five passes", BEAMS.getFirst(), "WHERE kind < 2", nearest(id -> id % 10 < 2));
   }
 
   /// Prints the size of the index as a share of the vectors' bytes.
@@ -181,9 +256,22 @@ public final class PgvectorBenchmark {
         shares.getLast() / shares.getFirst());
   }
 
+  /// Reads each vector once for all queries, because a large set does not fit in the cache.
   private List<List<Long>> nearest(IntPredicate passes) {
-    return data.queries().parallelStream()
-        .map(query -> Datasets.nearest(data.base(), query, passes))
+    long[][] best = new long[data.queries().size()][10];
+    Arrays.stream(best).forEach(each -> Arrays.fill(each, Long.MAX_VALUE));
+    for (int id = 0; id < data.base().size(); id++) {
+      for (int q = 0; q < best.length && passes.test(id); q++) {
+        float distance = VectorUtil.squareDistance(data.base().get(id), data.queries().get(q));
+        long entry = (long) Float.floatToIntBits(distance) << 32 | id;
+        if (entry < best[q][9]) {
+          best[q][9] = entry;
+          Arrays.sort(best[q]);
+        }
+      }
+    }
+    return Arrays.stream(best)
+        .map(each -> Arrays.stream(each).mapToObj(entry -> entry & 0xffff_ffffL).toList())
         .toList();
   }
 

@@ -13,13 +13,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.lucene.util.IOUtils;
 
-/// A Varve server and a PostgreSQL server on their default settings, in a temporary directory. The
-/// variable `VARVE` names the launcher and `PG_BIN` PostgreSQL's programs. Under root, PostgreSQL
-/// runs as the user postgres.
+/// A Varve server and a PostgreSQL server on their default settings, in a temporary directory or in
+/// the one that the property `directory` names, which is kept. The variable `VARVE` names the
+/// launcher and `PG_BIN` PostgreSQL's programs. Under root, PostgreSQL runs as the user postgres.
 final class ServerPair implements AutoCloseable {
   private static final boolean ROOT = System.getProperty("user.name").equals("root");
 
-  private final Path directory = Files.createTempDirectory("varve-bench");
+  private static final String KEPT = System.getProperty("directory", "");
+
+  private final Path directory =
+      KEPT.isEmpty()
+          ? Files.createTempDirectory("varve-bench")
+          : Files.createDirectories(Path.of(KEPT));
   private Process varve;
   private boolean postgresStarted;
 
@@ -28,6 +33,9 @@ final class ServerPair implements AutoCloseable {
   Connection startVarve() throws Exception {
     int port = freePort();
     List<String> command = new ArrayList<>(List.of(System.getenv("VARVE")));
+    if (Boolean.getBoolean("small")) {
+      command.add("--small");
+    }
     command.addAll(
         List.of(("-q -d varve serve --port 0 --http-port off --pg-port " + port).split(" ")));
     varve = new ProcessBuilder(command).directory(directory.toFile()).inheritIO().start();
@@ -43,12 +51,24 @@ final class ServerPair implements AutoCloseable {
     }
   }
 
+  /// Prints the Varve server's current and greatest resident memory, if Linux reports them.
+  void printResidentMemory() throws IOException {
+    Path status = varve == null ? null : Path.of("/proc/" + varve.pid() + "/status");
+    if (status != null && Files.exists(status)) {
+      Files.readAllLines(status).stream()
+          .filter(line -> line.matches("(VmHWM|VmRSS|RssAnon|RssFile):.*"))
+          .forEach(System.out::println);
+    }
+  }
+
   Connection startPostgres() throws Exception {
     int port = freePort();
     if (ROOT) {
       run(List.of("chown", "postgres", "."));
     }
-    postgres("initdb", "-N", "-A", "trust", "-U", "default", "postgres");
+    if (!Files.exists(directory.resolve("postgres"))) {
+      postgres("initdb", "-N", "-A", "trust", "-U", "default", "postgres");
+    }
     String options = "-h 127.0.0.1 -k '' -p " + port;
     postgres("pg_ctl", "-w", "-D", "postgres", "-l", "postgres/log", "start", "-o", options);
     postgresStarted = true;
@@ -92,8 +112,10 @@ final class ServerPair implements AutoCloseable {
       varve.onExit().join();
     }
     if (postgresStarted) {
-      postgres("pg_ctl", "-D", "postgres", "-m", "immediate", "stop");
+      postgres("pg_ctl", "-D", "postgres", "-m", KEPT.isEmpty() ? "immediate" : "fast", "stop");
     }
-    IOUtils.rm(directory);
+    if (KEPT.isEmpty()) {
+      IOUtils.rm(directory);
+    }
   }
 }
