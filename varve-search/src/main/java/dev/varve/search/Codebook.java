@@ -18,14 +18,8 @@ record Codebook(VectorSpace space, CodeWidth width, float[] centre, float spread
   /// Stands for this error and all larger ones.
   static final int ERROR_UNITS_MAX = 255;
 
-  /// Lucene's default weight of the error that lies across a vector, against that along it.
-  private static final float ACROSS_WEIGHT = 0.1f;
-
-  /// Lucene's default of five takes a fifth of a build, and saves a search less than one read.
-  private static final int REFINEMENTS = 2;
-
   private static final OptimizedScalarQuantizer QUANTIZER =
-      new OptimizedScalarQuantizer(VectorSimilarityFunction.EUCLIDEAN, ACROSS_WEIGHT, REFINEMENTS);
+      new OptimizedScalarQuantizer(VectorSimilarityFunction.EUCLIDEAN);
 
   int words() {
     return width.words(space.width());
