@@ -18,7 +18,9 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Trigger;
 import dev.varve.sql.catalog.UserCast;
 import dev.varve.sql.catalog.UserOperator;
+import dev.varve.sql.exec.Planner;
 import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.exec.RowExpression;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.plan.typing.SessionLiterals;
@@ -325,8 +327,8 @@ record DdlContext(
     return RowExpression.compile(schema(), sql, columns, functions);
   }
 
-  Prepared prepareView(String query) {
-    return Prepared.ofView(Parser.parse(query).statement(), statement, functions);
+  Program prepareView(String query) {
+    return Planner.ofView(Parser.parse(query).statement(), statement, functions);
   }
 
   Prepared prepare(String query) {

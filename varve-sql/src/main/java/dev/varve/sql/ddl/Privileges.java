@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.View;
 import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.plan.Use;
 import dev.varve.sql.plan.Write;
 import dev.varve.sql.setting.SettingTable;
@@ -59,16 +60,22 @@ public final class Privileges {
   }
 
   /// Checks a query, DML or `EXPLAIN`.
-  public static void check(StatementContext context, Prepared plan) {
-    checkQuery(context, plan);
-    if (!context.caller().isAdministrator()) {
-      requireExecute(context, plan.routines());
-      context.assigns(plan.columnUses()::assigns);
+  public static void check(StatementContext context, Prepared prepared) {
+    Program plan = prepared.program();
+    if (!prepared.isAuthorized()) {
+      checkQuery(context, plan);
+      if (!context.caller().isAdministrator()) {
+        requireExecute(context, plan.routines());
+      }
+      prepared.authorize();
+    }
+    if (plan.writes()) {
+      context.writes().assigns(plan.assignedColumns());
     }
   }
 
   /// Checks the relations that a plan reads and changes.
-  static void checkQuery(StatementContext context, Prepared plan) {
+  static void checkQuery(StatementContext context, Program plan) {
     if (context.caller().isAdministrator()) {
       checkViewOwners(context, plan);
     } else {
@@ -79,7 +86,7 @@ public final class Privileges {
 
   /// A user can create a view of any table, and in a dump an administrator creates the views of all
   /// users. So a view's owner also limits an administrator.
-  private static void checkViewOwners(StatementContext context, Prepared plan) {
+  private static void checkViewOwners(StatementContext context, Program plan) {
     if (plan.views().isEmpty()) {
       return;
     }
@@ -106,7 +113,7 @@ public final class Privileges {
   }
 
   /// Checks the query of a materialized view, which runs as its owner whoever refreshes it.
-  static void checkSource(StatementContext context, Entry materialized, Prepared plan) {
+  static void checkSource(StatementContext context, Entry materialized, Program plan) {
     String owner = materialized.grants().owner();
     if (owner == null) {
       checkViewOwners(context, plan);
@@ -260,7 +267,7 @@ public final class Privileges {
     }
   }
 
-  private static List<Write> needs(Prepared plan) {
+  private static List<Write> needs(Program plan) {
     List<Write> needs = new ArrayList<>();
     plan.uses()
         .forEach(use -> needs.add(new Write(use.relation(), Privilege.SELECT, use.through())));
@@ -268,7 +275,7 @@ public final class Privileges {
     return needs;
   }
 
-  private void require(Prepared plan, Write need) {
+  private void require(Program plan, Write need) {
     Entry entry = schema.entry(need.relation());
     Entry view = need.through() == 0 ? null : current(schema.entry(need.through()));
     String holder =

@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.RollUp;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.exec.Planner;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.exec.VectorRows;
@@ -53,7 +54,7 @@ record QueryTables(DdlContext ddl) {
     String text = ddl.newName(namespace, name);
     Prepared query = planner.get();
     if (create.withData() || RollUpDefinitions.isRequested(create.options())) {
-      Privileges.checkQuery(ddl.statement(), query);
+      Privileges.checkQuery(ddl.statement(), query.program());
     }
     Views views = new Views(ddl);
     StoredQuery stored = create.kind() == Ddl.ObjectKind.TABLE ? null : views.resolve(source);
@@ -75,7 +76,7 @@ record QueryTables(DdlContext ddl) {
             new Table(space.id(), text, space, List.of(), 0, List.of(), List.of(), List.of()));
     TableOptions.applyAutoIncrement(draft, options);
     draft.hint(options);
-    for (Column column : Views.columns(name, create.columns(), query.columns())) {
+    for (Column column : Views.columns(name, create.columns(), query.program().columns())) {
       SqlType type = column.type();
       boolean nested = (type.isArray() ? type.element() : type).equals(SqlType.NESTED_JSON);
       draft.addColumn(
@@ -119,9 +120,10 @@ record QueryTables(DdlContext ddl) {
     if (refresh.concurrently()) {
       checkConcurrently(refresh, entry, table);
     }
-    Prepared query = Prepared.ofSource(entry, ddl.statement(), ddl.functions());
+    Prepared query =
+        new Prepared(Planner.ofSource(entry, ddl.statement(), ddl.functions()), ddl.statement());
     if (refresh.withData()) {
-      Privileges.checkSource(ddl.statement(), entry, query);
+      Privileges.checkSource(ddl.statement(), entry, query.program());
     }
     Table empty = new TableDraft(ddl, table).saveEmpty(table.space().engine());
     ddl.put(ddl.schema().entry(entry.id()).with(Entry.Flag.UNPOPULATED, !refresh.withData()));
@@ -173,7 +175,7 @@ record QueryTables(DdlContext ddl) {
   }
 
   private long fill(Table table, Prepared query, @Nullable Object[] values) {
-    Privileges.requireExecute(ddl.statement(), query.routines());
+    Privileges.requireExecute(ddl.statement(), query.program().routines());
     TableWriter writer = TableWriter.of(ddl.statement(), table);
     int width = table.columns().size();
     VectorInsert vectors =
@@ -198,7 +200,7 @@ record QueryTables(DdlContext ddl) {
       }
     }
     if (count > 0) {
-      query.filled(ddl.statement(), table);
+      query.program().filled(ddl.statement(), table);
     }
     return count;
   }

@@ -10,7 +10,7 @@ import dev.varve.sql.catalog.EntryKind;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.StoredQuery;
 import dev.varve.sql.catalog.View;
-import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.plan.bind.Binder;
 import dev.varve.sql.plan.typing.SessionLiterals;
@@ -34,7 +34,7 @@ record Views(DdlContext ddl) {
   void create(Ddl.CreateView create) {
     Name name = create.name();
 
-    Prepared plan = at(create.query().position(), () -> ddl.prepareView(create.query().text()));
+    Program plan = at(create.query().position(), () -> ddl.prepareView(create.query().text()));
     StoredQuery query = resolve(create.query());
     int namespace = home(name, query);
     if (create.ifNotExists() && ddl.isTaken(namespace, name.text())) {

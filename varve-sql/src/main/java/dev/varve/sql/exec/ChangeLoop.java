@@ -2,14 +2,15 @@ package dev.varve.sql.exec;
 
 import dev.varve.sql.copy.CopySource;
 import dev.varve.sql.exec.batch.Batch;
-import dev.varve.sql.exec.batch.Spool;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.Operator;
 import dev.varve.sql.exec.operator.OperatorBuilder;
+import dev.varve.sql.exec.step.ShortPlan;
 import dev.varve.sql.plan.Command;
 import dev.varve.sql.plan.Rel;
+import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.SqlException;
@@ -17,96 +18,138 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Applies a command's change to each row of its source, and stores what it returns.
+/// Applies a command's change to each row of its source, and collects what it returns. The source
+/// runs as steps if it is short, and otherwise as operators.
 final class ChangeLoop {
   private final Environment environment;
+  private final OperatorBuilder builder;
   private final Command command;
-  private final Operator rows;
-  private final List<Var> layout;
-  private final Correlation current;
   private final RecheckedChange action;
+  private final @Nullable ShortPlan steps;
   private final Evaluator[] outputs;
   private final List<SqlType> types;
-  private final Batch output;
   private final StatementTriggers triggers;
   private final @Nullable CopySource copy;
+  private final boolean toCaller;
+  private final Runnable applyToRow = this::applyToRow;
+  private @Nullable Batches batches;
+
+  // The state of a run.
+  private @Nullable ReturnedRows returned;
+  private long count;
 
   /// Compiles a command. One without a change returns every row.
-  ChangeLoop(Environment environment, OperatorBuilder builder, Command command) {
+  ///
+  /// @param toCaller whether the results leave the statement
+  ChangeLoop(Environment environment, OperatorBuilder builder, Command command, boolean toCaller) {
     this.environment = environment;
+    this.builder = builder;
     this.command = command;
+    this.toCaller = toCaller;
     action = new RecheckedChange(environment, builder, command);
-    OperatorBuilder.Node source = builder.build(command.source(), action.columns);
-    rows = source.operator();
-    layout = source.layout();
-    environment.onFinish(rows::close);
-    current = action.reading(layout);
+    steps =
+        builder.measures()
+            ? null
+            : ShortPlan.publishing(environment, builder, command.source(), action.columns);
+    batches = steps == null ? new Batches() : null;
     outputs = builder.constants(command.outputs());
     types = command.outputs().stream().map(Scalar::type).toList();
-    output = new Batch(types);
     triggers = new StatementTriggers(environment, command.change());
     copy = command.source() instanceof Rel.CopyScan scan ? scan.source() : null;
+    if (steps != null) {
+      action.reading(List.copyOf(Rels.columns(command.source())));
+    }
   }
 
-  Spool newSpool() {
-    return new Spool(environment.workspace, types);
+  ReturnedRows newBuffer() {
+    return new ReturnedRows(environment.workspace, types);
   }
 
   /// Returns the number of rows changed.
   ///
-  /// @param returned receives the results, if they are wanted
-  /// @param toCaller whether the results leave the statement
-  long run(@Nullable Spool returned, boolean toCaller) {
+  /// @param buffer receives the results, if they are wanted
+  long run(@Nullable ReturnedRows buffer) {
     triggers.begin();
-    BatchInsert vectors = BatchInsert.of(environment, command, layout);
-    long count = 0;
-    rows.open(Operator.ALL_ROWS);
-    for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
-      if (command.change() instanceof Command.Insert) {
-        // The first batch of a COPY is small, however many follow.
-        environment
-            .statement()
-            .transaction()
-            .expectWrites(copy == null ? batch.size : Batch.MAX_ROWS);
+    returned = buffer;
+    count = 0;
+    try {
+      if (steps == null || !steps.forEach(applyToRow)) {
+        batches = batches != null ? batches : new Batches();
+        batches.run();
       }
-      count +=
-          vectors != null && returned == null && vectors.insert(batch, copy)
-              ? batch.size
-              : applyEach(batch, returned, toCaller);
-      if (copy != null) {
-        copy.progress.rows = count;
-      }
+      return count;
+    } finally {
+      returned = null;
     }
-    rows.close();
-    return count;
   }
 
-  private int applyEach(Batch batch, @Nullable Spool returned, boolean toCaller) {
-    int count = 0;
-    for (int row = 0; row < batch.size; row++) {
-      current.bind(batch, row);
-      do {
-        if (!apply(row)) {
-          continue;
-        }
+  /// Applies the change to the row in the slots.
+  private void applyToRow() {
+    do {
+      if (action.apply() || (copy != null && copy.countsEveryRow())) {
         count++;
         if (returned != null) {
-          @Nullable Object[] values = Evaluator.values(outputs);
-          if (toCaller) {
-            environment.statement().checkReturned(values);
-          }
-          returned.add(output.clear().appendValues(values), 0);
+          returnRow(returned);
         }
-      } while (action.nextRow());
-    }
-    return count;
+      }
+    } while (action.nextRow());
   }
 
-  private boolean apply(int row) {
-    try {
-      return action.apply() || (copy != null && copy.countsEveryRow());
-    } catch (SqlException e) {
-      throw copy == null ? e : copy.rejected(e, copy.lines[row]);
+  private void returnRow(ReturnedRows buffer) {
+    @Nullable Object[] values = Evaluator.values(outputs);
+    if (toCaller) {
+      environment.statement().checkReturned(values);
+    }
+    buffer.add(values);
+  }
+
+  /// The source as operators.
+  private final class Batches {
+    private final Operator rows;
+    private final List<Var> layout;
+    private final Correlation current;
+
+    Batches() {
+      OperatorBuilder.Node source = builder.build(command.source(), action.columns);
+      rows = source.operator();
+      layout = source.layout();
+      environment.onFinish(rows::close);
+      action.reading(layout);
+      current = new Correlation(environment, action.columns, layout);
+    }
+
+    void run() {
+      BatchInsert vectors = returned == null ? BatchInsert.of(environment, command, layout) : null;
+      rows.open(Operator.ALL_ROWS);
+      for (Batch batch = rows.next(); batch != null; batch = rows.next()) {
+        if (command.change() instanceof Command.Insert) {
+          // The first batch of a COPY is small, however many follow.
+          environment
+              .statement()
+              .transaction()
+              .expectWrites(copy == null ? batch.size : Batch.MAX_ROWS);
+        }
+        if (vectors != null && vectors.insert(batch, copy)) {
+          count += batch.size;
+        } else {
+          applyToEach(batch);
+        }
+        if (copy != null) {
+          copy.progress.rows = count;
+        }
+      }
+      rows.close();
+    }
+
+    private void applyToEach(Batch batch) {
+      for (int row = 0; row < batch.size; row++) {
+        current.bind(batch, row);
+        try {
+          applyToRow();
+        } catch (SqlException e) {
+          throw copy == null ? e : copy.rejected(e, copy.lines[row]);
+        }
+      }
     }
   }
 }

@@ -13,7 +13,9 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWrites;
 import dev.varve.sql.storage.remote.RowConflict;
+import dev.varve.sql.storage.write.Assignment;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.storage.write.Triggers;
 import dev.varve.sql.syntax.RoutineCommand;
@@ -24,6 +26,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -74,7 +77,7 @@ final class Changes {
     private final Environment.Slot[] copies;
 
     Version(List<Var> columns) {
-      copies = slots(columns);
+      copies = environment.slots(columns);
     }
 
     /// Takes the values of the target's row if it exists in this version.
@@ -83,10 +86,6 @@ final class Changes {
         copies[i].value = exists ? stored[i].value() : null;
       }
     }
-  }
-
-  private Environment.Slot[] slots(List<Var> columns) {
-    return columns.stream().map(environment::slot).toArray(Environment.Slot[]::new);
   }
 
   /// Returns an action that applies the change to the current row and says whether the row counts.
@@ -162,14 +161,22 @@ final class Changes {
     Evaluator[] values = builder.constants(newRow);
     Correlation stored = returning(target);
     Runnable[] sources = rowSources(newRow);
-    Consumer<@Nullable Object[]> guard = checks.guard(Command.Stage.UPDATE, stored);
+    Set<Var> returned = Scalars.columns(command.afterChange());
+    BitSet assigned = new BitSet();
+    BitSet read = new BitSet();
+    for (int i = 0; i < newRow.size(); i++) {
+      assigned.set(i, !newRow.get(i).equals(KeptColumns.KEPT));
+      read.set(i, returned.contains(target.columns().get(i)));
+    }
+    Assignment assignment =
+        new Assignment(assigned, read, checks.guard(Command.Stage.UPDATE, stored));
     return key -> {
       for (Runnable source : sources) {
         source.run();
       }
       before.take(true);
       @Nullable Object[] row = Evaluator.values(values);
-      boolean changed = writer(target).update(key, row, guard);
+      boolean changed = writer(target).assign(key, row, assignment);
       if (changed) {
         stored.bind(row);
       }
@@ -247,7 +254,7 @@ final class Changes {
   }
 
   /// Compiles an insert of the given values.
-  BooleanSupplier insert(Command.Insert insert, List<? extends Scalar> given) {
+  private BooleanSupplier insert(Command.Insert insert, List<? extends Scalar> given) {
     Rel.Scan target = insert.target();
     List<Scalar> all =
         new ArrayList<>(
@@ -312,14 +319,14 @@ final class Changes {
       key.value = conflict.key();
       checks.require(Command.Stage.BEFORE_UPDATE);
       StatementContext context = environment.statement();
-      context.onChange = StatementContext.OnChange.ACCEPT;
+      context.writes().onChange = StatementWrites.OnChange.ACCEPT;
       try {
         if (assignsKey) {
           writer(target).lockKeys(conflict);
         }
         return condition.value() instanceof Boolean holds && holds && update.test(conflict.key());
       } finally {
-        context.onChange = StatementContext.OnChange.RESTART;
+        context.writes().onChange = StatementWrites.OnChange.RESTART;
       }
     };
   }

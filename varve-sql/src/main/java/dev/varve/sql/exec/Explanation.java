@@ -94,15 +94,15 @@ final class Explanation {
   }
 
   private Totals measure(StatementContext context, @Nullable Object[] parameters) {
-    Execution execution =
-        new Execution(command, context.schema().catalog(), context.tuning(), measured, () -> {});
+    Frame frame =
+        new Frame(command, context.schema().catalog(), context.tuning(), measured, () -> {});
     long start = System.nanoTime();
-    try (Result result = execution.run(context, parameters)) {
+    try (Result result = frame.run(context, parameters)) {
       long rows = 0;
       while (result.next() != null) {
         rows++;
       }
-      Workspace used = execution.environment.workspace;
+      Workspace used = frame.environment.workspace;
       return new Totals(
           Math.max(rows, result.updateCount()),
           (System.nanoTime() - start) / 1e6,

@@ -38,16 +38,13 @@ public final class Fragments {
 
   /// An optimized fragment. One statement uses it at a time.
   private record Plan(
-      Catalog catalog,
-      List<FragmentReader.Input> inputs,
-      Execution execution,
-      Map<Table, Long> rows) {
+      Catalog catalog, List<FragmentReader.Input> inputs, Frame frame, Map<Table, Long> rows) {
     @SuppressWarnings("ReferenceEquality") // An unchanged catalog keeps its instance.
     boolean isCurrent(StatementContext context) {
       return catalog == context.schema().catalog()
           && rows.entrySet().stream()
               .noneMatch(
-                  size -> Prepared.hasDrifted(size.getValue(), context.rowCount(size.getKey())));
+                  size -> Program.hasDrifted(size.getValue(), context.rowCount(size.getKey())));
     }
   }
 
@@ -72,7 +69,7 @@ public final class Fragments {
   }
 
   private synchronized void keep(String fragment, Plan plan) {
-    if (fragment.length() <= CACHED_BYTES_MAX && plan.execution.isIdle()) {
+    if (fragment.length() <= CACHED_BYTES_MAX && plan.frame.isIdle()) {
       Deque<Plan> plans = idle.computeIfAbsent(fragment, _ -> new ArrayDeque<>());
       if (plans.size() < 8) {
         plans.push(plan);
@@ -95,7 +92,7 @@ public final class Fragments {
     return new Plan(
         context.schema().catalog(),
         reader.inputs(),
-        new Execution(command, context.schema().catalog(), context.tuning(), null, () -> {}),
+        new Frame(command, context.schema().catalog(), context.tuning(), null, () -> {}),
         optimizer.tableRows());
   }
 
@@ -159,14 +156,12 @@ public final class Fragments {
       byte[] fragment = in.bytes();
       String key = new String(fragment, ISO_8859_1);
       Plan plan = plan(key, fragment, context);
-      Environment environment = plan.execution.environment;
-      Result rows =
-          plan.execution.run(
-              context,
-              in.values(),
-              () ->
-                  plan.inputs.forEach(input ->
-                      environment.slot(input.rows()).value = spool(input, in, environment)));
+      Environment environment = plan.frame.environment;
+      Runnable receive =
+          () ->
+              plan.inputs.forEach(
+                  input -> environment.slot(input.rows()).value = spool(input, in, environment));
+      Result rows = context.metered(() -> plan.frame.run(context, in.values(), receive));
       return new Open(key, plan, rows);
     }
 
@@ -187,7 +182,7 @@ public final class Fragments {
       if (open != null) {
         open.rows.close();
         open.plan.inputs.forEach(
-            input -> open.plan.execution.environment.slot(input.rows()).value = null);
+            input -> open.plan.frame.environment.slot(input.rows()).value = null);
         keep(open.key, open.plan);
       }
     }

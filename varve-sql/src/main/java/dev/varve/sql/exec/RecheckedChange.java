@@ -1,7 +1,6 @@
 package dev.varve.sql.exec;
 
 import dev.varve.sql.exec.eval.Environment;
-import dev.varve.sql.exec.operator.Correlation;
 import dev.varve.sql.exec.operator.OperatorBuilder;
 import dev.varve.sql.exec.operator.RowRecheck;
 import dev.varve.sql.plan.Command;
@@ -10,6 +9,7 @@ import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWrites;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -44,10 +44,9 @@ final class RecheckedChange {
     columns = new LinkedHashSet<>(recheck == null ? read : recheck.columns());
   }
 
-  /// Returns what publishes the source's rows.
-  Correlation reading(List<Var> layout) {
+  /// Notes the columns that the source publishes.
+  void reading(List<Var> layout) {
     recheck = recheck != null && recheck.suits(layout) ? recheck : null;
-    return new Correlation(environment, columns, layout);
   }
 
   /// Returns whether the row counts.
@@ -57,14 +56,14 @@ final class RecheckedChange {
     }
     StatementContext context = environment.statement();
     try {
-      context.onChange = StatementContext.OnChange.REPORT;
+      context.writes().onChange = StatementWrites.OnChange.REPORT;
       return action.getAsBoolean();
     } catch (RowChanged change) {
       recheck.replace(target, change);
-      context.onChange = StatementContext.OnChange.ACCEPT;
+      context.writes().onChange = StatementWrites.OnChange.ACCEPT;
       return recheck.holds() && action.getAsBoolean();
     } finally {
-      context.onChange = StatementContext.OnChange.RESTART;
+      context.writes().onChange = StatementWrites.OnChange.RESTART;
     }
   }
 

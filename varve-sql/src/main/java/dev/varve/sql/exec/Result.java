@@ -1,5 +1,6 @@
 package dev.varve.sql.exec;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The outcome of a statement.
@@ -13,6 +14,12 @@ public interface Result extends AutoCloseable {
   /// Takes the rows that were computed together with the last one, or returns null if none are
   /// left.
   default @Nullable VectorRows takeComputed() {
+    return null;
+  }
+
+  /// Returns all rows, if they are few and need nothing of the statement's context, which may then
+  /// close. Otherwise null. Call it in place of [#next].
+  default @Nullable List<@Nullable Object[]> detach() {
     return null;
   }
 

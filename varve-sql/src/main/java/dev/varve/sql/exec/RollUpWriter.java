@@ -93,7 +93,7 @@ public final class RollUpWriter implements RollUps.Writer {
     Command query =
         new Optimizer(context, functions).optimize(new Command(rows, null, values, columns));
     try (Result result =
-        new Execution(query, context.schema().catalog(), context.tuning(), null, () -> {})
+        new Frame(query, context.schema().catalog(), context.tuning(), null, () -> {})
             .run(context, new Object[0])) {
       for (@Nullable Object[] row = result.next(); row != null; row = result.next()) {
         consumer.accept(row);

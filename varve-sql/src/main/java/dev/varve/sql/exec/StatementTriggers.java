@@ -1,6 +1,7 @@
 package dev.varve.sql.exec;
 
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.plan.Command;
@@ -8,6 +9,7 @@ import dev.varve.sql.plan.Rel;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.storage.write.TableWriter;
 import dev.varve.sql.storage.write.Triggers;
+import dev.varve.sql.storage.write.WriteTarget;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,6 +25,7 @@ final class StatementTriggers {
   private final Environment environment;
   private final Set<Event> events = EnumSet.noneOf(Event.class);
   private Rel.@Nullable Scan target;
+  private @Nullable WriteTarget resolved;
   private List<Integer> assigned = List.of();
   private final Command.@Nullable Instead instead;
 
@@ -77,6 +80,7 @@ final class StatementTriggers {
   }
 
   /// This fails in a read-only transaction, even if no row matches.
+  @SuppressWarnings("ReferenceEquality") // An unchanged catalog keeps its instance.
   void begin() {
     if (instead != null) {
       Optional.ofNullable(Triggers.of(environment.statement(), instead.view().id()))
@@ -85,7 +89,11 @@ final class StatementTriggers {
     if (target == null) {
       return;
     }
-    TableWriter writer = TableWriter.of(environment.statement(), target.table());
+    Schema schema = environment.statement().schema();
+    if (resolved == null || resolved.catalog() != schema.catalog()) {
+      resolved = WriteTarget.of(schema, target.table());
+    }
+    TableWriter writer = TableWriter.of(environment.statement(), resolved);
     events.forEach(writer::requireIdentity);
     if (target.table().head() != null) {
       writer.includeDescendants(assigned);

@@ -1,11 +1,9 @@
 package dev.varve.sql.function;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.SqlText;
 import dev.varve.sql.catalog.SystemRow;
 import dev.varve.sql.catalog.Table;
@@ -80,19 +78,9 @@ public interface FunctionContext extends TypeContext {
     return SqlText.AS_WRITTEN;
   }
 
-  /// Estimates the size of the committed keys and values in a space.
-  default long estimateBytes(Space space) {
-    return 0;
-  }
-
-  /// Returns the engine that holds a space now.
-  default EngineKind engineOf(Space space) {
-    throw new UnsupportedOperationException("no tables are available here");
-  }
-
-  /// Like [#estimateBytes], with the rows that other shards have of a distributed table.
-  default long estimateBytesOfAllShards(Space space) {
-    return estimateBytes(space);
+  /// Returns the sizes of tables and indexes.
+  default SizeAccess sizes() {
+    throw new SqlException(SqlState.FEATURE_NOT_SUPPORTED, "tables cannot be measured here");
   }
 
   /// Returns the role whose privileges apply.
@@ -185,10 +173,5 @@ public interface FunctionContext extends TypeContext {
   @Override
   default boolean isStrict() {
     return settings().isStrict();
-  }
-
-  /// Estimates the bytes of one of a table's spaces on all shards.
-  default long estimateBytes(Table table, Space space) {
-    return estimateBytesOfAllShards(space);
   }
 }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,6 +41,7 @@ public final class FunctionRegistry {
   private final Map<String, List<ScalarFunction>> provided = new ConcurrentHashMap<>();
   private final Map<String, String> pluginOf = new ConcurrentHashMap<>();
 
+  private final AtomicInteger version = new AtomicInteger();
   private final FileDirectory files = new FileDirectory();
 
   /// Creates a registry of the built-in functions.
@@ -63,6 +65,12 @@ public final class FunctionRegistry {
     }
     overloads.add(guarded(key, function));
     added.put(key, List.copyOf(overloads));
+    version.incrementAndGet();
+  }
+
+  /// Returns a number that grows with each function that an application adds.
+  public int version() {
+    return version.get();
   }
 
   /// Adds a function of one of Varve's own modules, under a new name in lower case. Like other

@@ -1,7 +1,7 @@
 package dev.varve.sql.jdbc;
 
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.session.Command;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.type.Casts;
@@ -103,7 +103,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
       for (Command command : commands) {
         types.addAll(
             describe(command)
-                .map(Prepared::parameterTypes)
+                .map(Program::parameterTypes)
                 .orElse(Collections.nCopies(command.parameterCount(), SqlType.NULL)));
       }
       parameterTypes = types;
@@ -184,7 +184,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
     return copy;
   }
 
-  private Optional<Prepared> describe(Command command) throws SQLException {
+  private Optional<Program> describe(Command command) throws SQLException {
     return connection.call(() -> Optional.ofNullable(session.describe(command)));
   }
 
@@ -276,7 +276,7 @@ final class JdbcPreparedStatement extends JdbcStatement implements PreparedState
       return null;
     }
     return describe(commands.getLast())
-        .filter(Prepared::returnsRows)
+        .filter(Program::returnsRows)
         .map(plan -> new JdbcResultSetMetaData(plan.columns(), connection))
         .orElse(null);
   }

@@ -124,7 +124,7 @@ final class RelationRows {
       row.set("reltuples", rows.context().rowCount(table));
     }
     if (rows.needs("relpages")) {
-      row.set("relpages", Math.ceilDiv(rows.context().estimateBytes(space), PAGE_BYTES));
+      row.set("relpages", Math.ceilDiv(rows.context().sizes().bytes(space), PAGE_BYTES));
     }
   }
 

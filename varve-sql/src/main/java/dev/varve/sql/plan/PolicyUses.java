@@ -55,6 +55,12 @@ public final class PolicyUses {
     return decisions.stream().anyMatch(each -> each.use.equals(use) && each.policies != null);
   }
 
+  /// Returns false if the plan applies policies, and the session has asked for an error instead.
+  public boolean areEnabled(StatementContext context) {
+    return context.settings().get(SettingTable.ROW_SECURITY)
+        || decisions.stream().allMatch(each -> each.policies == null);
+  }
+
   /// Returns whether a new plan would apply the same policies.
   public boolean isCurrent(StatementContext context) {
     if (decisions.isEmpty()) {
@@ -62,8 +68,7 @@ public final class PolicyUses {
     }
     RowSecurity security = new RowSecurity(context.rights());
     for (Decision each : decisions) {
-      if (!Objects.equals(each.policies, policies(security, each.table, each.view))
-          || (each.policies != null && !context.settings().get(SettingTable.ROW_SECURITY))) {
+      if (!Objects.equals(each.policies, policies(security, each.table, each.view))) {
         return false;
       }
     }

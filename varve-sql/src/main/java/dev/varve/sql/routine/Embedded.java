@@ -120,7 +120,7 @@ final class Embedded {
 
   long bytes() {
     return (direct == null || direct.simple == null ? 0 : direct.simple.bytes())
-        + (planned == null || planned.prepared == null ? 0 : planned.prepared.bytes());
+        + (planned == null || planned.prepared == null ? 0 : planned.prepared.program().bytes());
   }
 
   /// Returns the statement as an expression that needs no query, or null.
@@ -240,14 +240,14 @@ final class Embedded {
                       on.runner.functions,
                       Collections.nCopies(scope.values().length, SqlType.NULL)));
       plan.type =
-          plan.prepared.returnsRows() || statement instanceof Statement.Declare
-              ? Rows.typeOf(plan.prepared.columns())
+          plan.prepared.program().returnsRows() || statement instanceof Statement.Declare
+              ? Rows.typeOf(plan.prepared.program().columns())
               : null;
       planned = plan;
       on.runner.planned();
     }
     Privileges.check(context, requireNonNull(plan.prepared));
-    if (!on.fresh && plan.prepared.locksRows()) {
+    if (!on.fresh && plan.prepared.program().locksRows()) {
       throw notVolatile();
     }
     return plan;
@@ -256,7 +256,7 @@ final class Embedded {
   private Rows start(Activation on, StatementContext context, Scope scope) {
     Plan plan = plan(on, context, tree(), scope);
     Prepared prepared = requireNonNull(plan.prepared);
-    CurrentRow current = prepared.currentRow();
+    CurrentRow current = prepared.program().currentRow();
     @Nullable Object[] values =
         current == null
             ? scope.values().clone()
@@ -295,12 +295,11 @@ final class Embedded {
       throw notVolatile();
     }
     RoutineRunner.Invocation invocation =
-        on.run(
-            context ->
-                RoutineRunner.Invocation.of(
-                    requireNonNull(plan(on, context, tree(), scope).prepared),
-                    context,
-                    scope.values()));
+        on.run(context ->
+            RoutineRunner.Invocation.of(
+                requireNonNull(plan(on, context, tree(), scope).prepared),
+                context,
+                scope.values()));
     check.accept(invocation.procedure());
     return Rows.of(on.runner.procedure(on, invocation));
   }
@@ -313,18 +312,17 @@ final class Embedded {
     }
     Statement.Declare declare =
         new Statement.Declare(new Name(name, -1), false, scroll, false, query);
-    on.run(
-        context -> {
-          on.runner
-              .host()
-              .declare(
-                  declare,
-                  text,
-                  requireNonNull(plan(on, context, declare, scope).prepared),
-                  context,
-                  scope.values());
-          return true;
-        });
+    on.run(context -> {
+      on.runner
+          .host()
+          .declare(
+              declare,
+              text,
+              requireNonNull(plan(on, context, declare, scope).prepared),
+              context,
+              scope.values());
+      return true;
+    });
   }
 
   /// Variables that never change their types.

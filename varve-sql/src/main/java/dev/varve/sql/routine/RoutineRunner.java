@@ -61,8 +61,8 @@ public final class RoutineRunner implements Routines {
         Prepared plan, StatementContext context, @Nullable Object[] parameters) {
       try (Result result = plan.execute(context, parameters)) {
         return new Invocation(
-            requireNonNull(plan.procedure()),
-            plan.columns(),
+            requireNonNull(plan.program().procedure()),
+            plan.program().columns(),
             Arrays.asList(requireNonNull(result.next())));
       }
     }
@@ -225,8 +225,11 @@ public final class RoutineRunner implements Routines {
     // owners of the functions that the first one calls.
     if (depth == 0 && !caller.identity().isLoggedIn()) {
       boolean asOwner = definer || !ShardSession.servesClient(caller.transaction());
-      return caller.<@Nullable Object>runIn(
-          caller.schema().namespace(entry), () -> run(caller, entry, asOwner, body));
+      return caller
+          .transaction()
+          .session()
+          .<@Nullable Object>runIn(
+              caller.schema().namespace(entry), () -> run(caller, entry, asOwner, body));
     }
     return run(caller, entry, definer, body);
   }

@@ -1,8 +1,6 @@
 package dev.varve.sql.session;
 
-import dev.varve.sql.ddl.Privileges;
 import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.storage.Cancellation;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
@@ -21,16 +19,14 @@ final class Batches {
   private static final int CHUNK_ROWS = 1024;
 
   private final Session session;
-  private final FunctionRegistry functions;
   private final Command command;
   private final List<Object[]> rows;
 
   /// The error of the row at which a shared statement stopped.
   private @Nullable SqlException failure;
 
-  Batches(Session session, FunctionRegistry functions, Command command, List<Object[]> rows) {
+  Batches(Session session, Command command, List<Object[]> rows) {
     this.session = session;
-    this.functions = functions;
     this.command = command;
     this.rows = rows;
   }
@@ -44,7 +40,7 @@ final class Batches {
       next = runShared(counts);
     }
     for (Object[] values : rows.subList(next, rows.size())) {
-      try (SqlResult result = session.dispatch(command, values, cancellation, written)) {
+      try (SqlResult result = session.dispatcher.run(command, values, cancellation, written)) {
         counts.accept(result.updateCount());
       }
     }
@@ -87,10 +83,8 @@ final class Batches {
   /// Inserts rows while they fit the plan of the first, and returns the position after the last.
   private int insert(StatementContext context, int from) {
     failure = null;
-    Prepared plan = command.plan(context, functions, from == 0 ? firstValues() : rows.get(from));
-    session.commands.offer(command);
-    command.hasRun = true;
-    Privileges.check(context, plan);
+    Object[] values = from == 0 ? firstValues() : rows.get(from);
+    Prepared plan = session.dispatcher.plan(context, command, command.statement(), values);
     context.expectInserts(rows.size() - from);
     Prepared.RowInserter inserter = plan.inserter(context);
     int next = from;

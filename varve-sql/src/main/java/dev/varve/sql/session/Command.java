@@ -2,13 +2,11 @@ package dev.varve.sql.session;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.catalog.PgType;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.catalog.UserTypes;
+import dev.varve.sql.exec.Planner.Typing;
 import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.function.FunctionRegistry;
-import dev.varve.sql.plan.ResultColumn;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.CatalogCommand;
 import dev.varve.sql.syntax.Ddl;
@@ -28,7 +26,6 @@ import dev.varve.sql.type.Values;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed statement with its cached plan. It belongs to the session that prepared it.
@@ -55,11 +52,19 @@ public final class Command {
   final boolean declares;
   final boolean changesRows;
 
+  /// Whether running the statement is running its program.
+  final boolean runsProgram;
+
   /// The statement, if it is a `CREATE TABLE AS` with parameters.
   final CatalogCommand.@Nullable CreateFromQuery fills;
 
   final @Nullable Name database;
-  private final boolean returnsRows;
+
+  /// Whether the text itself has a result set.
+  final boolean hasColumns;
+
+  /// Whether the tree comes from the strict parser.
+  boolean hasStrictSyntax;
 
   /// The prepared statement that the command runs, if it is an `EXECUTE`.
   private final @Nullable String executes;
@@ -71,6 +76,10 @@ public final class Command {
   private final Class<?>[] plannedClasses;
   private final SqlType[] plannedTypes;
   private @Nullable Prepared plan;
+
+  /// Keeps the plan's program available to other sessions.
+  private WeakCache.@Nullable Entry<Programs.Key, Program> program;
+
   private @Nullable Described described;
   private boolean narrow;
 
@@ -93,7 +102,10 @@ public final class Command {
 
   private boolean plannedForCursor;
 
-  private record Described(Schema schema, List<SqlType> declared, Description description) {}
+  private record Described(
+      Schema schema,
+      List<SqlType> declared,
+      WeakCache.Entry<Programs.Key, Programs.Signature> signature) {}
 
   Command(Parsed parsed, long treeBytes) {
     Statement statement = parsed.statement();
@@ -114,6 +126,7 @@ public final class Command {
             || declares
             || calls != null
             || !(statement instanceof Ddl || statement instanceof Statement.Control);
+    runsProgram = planned && fills == null && !declares && calls == null;
     executes =
         statement instanceof Statement.Execute execute
                 && execute.explain() == null
@@ -122,7 +135,7 @@ public final class Command {
             : null;
     changesRows = statement.changesRows();
     fetches = statement instanceof Statement.Fetch;
-    returnsRows =
+    hasColumns =
         switch (statement) {
           case Statement.Dml dml -> !dml.returning().isEmpty();
           case Statement.Fetch fetch -> !fetch.move();
@@ -191,7 +204,7 @@ public final class Command {
     if (calls != null) {
       return owner != null && owner.hasOutputs(calls, argumentCount);
     }
-    return executes == null ? returnsRows : target().returnsRows;
+    return executes == null ? hasColumns : target().hasColumns;
   }
 
   /// Returns whether the statement inserts, updates or deletes rows.
@@ -261,27 +274,27 @@ public final class Command {
 
   /// Returns the estimated size of the text, the tree and the plan.
   long bytes() {
-    return BASE_BYTES + treeBytes + (plan == null ? 0 : plan.bytes());
+    return BASE_BYTES + treeBytes + (plan == null ? 0 : plan.program().bytes());
   }
 
   /// Drops the tree and the plan.
   void shed() {
     tree = null;
     plan = null;
+    program = null;
   }
 
   /// Returns a plan for these parameters. A null fits the type that its parameter had before, so
   /// rows with different nulls share one plan.
-  Prepared plan(
-      StatementContext context, FunctionRegistry functions, @Nullable Object[] parameters) {
-    return plan(planned(), context, functions, parameters);
+  Prepared plan(StatementContext context, Programs programs, @Nullable Object[] parameters) {
+    return plan(planned(), context, programs, parameters);
   }
 
   /// @param executed the result of [#takeExecuted]
   Prepared plan(
       Statement executed,
       StatementContext context,
-      FunctionRegistry functions,
+      Programs programs,
       @Nullable Object[] parameters) {
     boolean forCursor = executed instanceof Statement.Declare;
     for (int i = 0; i < declaredTypes.size(); i++) {
@@ -292,7 +305,8 @@ public final class Command {
         && declaredTypes.equals(declaredForPlan)
         && fits(parameters)
         && plan.isCurrent(context)) {
-      context.charge(plan.bytes()); // An open result keeps the plan, even if the cache does not.
+      context.charge(
+          plan.program().bytes()); // An open result keeps the plan, even if the cache does not.
       return plan;
     }
     boolean fresh = plan == null || !declaredTypes.equals(declaredForPlan);
@@ -310,34 +324,19 @@ public final class Command {
     }
     plan = null;
     plannedForCursor = forCursor;
-    plan =
-        prepare(
-            executed,
+    program =
+        programs.plan(
             context,
-            functions,
+            this,
+            executed,
             List.of(plannedTypes),
-            fixedTypes != null || !declaredTypes.isEmpty());
-    mayCallRoutines = calls != null || !plan.routines().isEmpty();
+            fixedTypes != null || !declaredTypes.isEmpty() ? Typing.FIXED : Typing.VALUES);
+    plan = new Prepared(program.value(), context);
+    mayCallRoutines = calls != null || !program.value().routines().isEmpty();
     if (narrow) {
       plan.standsForLiterals();
     }
     return plan;
-  }
-
-  private Prepared prepare(
-      Statement statement,
-      StatementContext context,
-      FunctionRegistry functions,
-      List<SqlType> types,
-      boolean fixed) {
-    return ShortenedNames.resolve(
-        context.schema(),
-        sql,
-        statement,
-        each ->
-            fixed
-                ? Prepared.withFixedTypes(each, context, functions, types)
-                : Prepared.prepare(each, context, functions, types));
   }
 
   /// A client's values are read without a catalog, so their domains are checked here.
@@ -360,46 +359,21 @@ public final class Command {
   /// Returns the last description if it is still valid.
   @Nullable Description described(Schema schema, List<SqlType> declared) {
     return described != null && described.schema == schema && described.declared.equals(declared)
-        ? described.description
+        ? described.signature.value().description()
         : null;
   }
 
-  Description describe(
-      StatementContext context, FunctionRegistry functions, List<SqlType> declared) {
+  Description describe(StatementContext context, Programs programs, List<SqlType> declared) {
     List<SqlType> given =
         fixedTypes == null
             ? declared.stream().map(type -> UserTypes.current(context.schema(), type)).toList()
             : fixedTypes(context.schema()).subList(0, declared.size());
-    Prepared typed =
-        ShortenedNames.resolve(
-            context.schema(),
-            sql,
-            planned(),
-            each ->
-                fixedTypes == null
-                    ? Prepared.declared(each, context, functions, given)
-                    : Prepared.withFixedTypes(each, context, functions, given));
-    List<SqlType> inferred = typed.parameterTypes();
-    List<SqlType> types =
-        IntStream.range(0, inferred.size())
-            .mapToObj(i ->
-                i < given.size()
-                        && !given.get(i).equals(SqlType.NULL)
-                        && given.get(i).equals(PgType.of(given.get(i)).declared())
-                    ? given.get(i)
-                    : inferred.get(i).equals(SqlType.NULL)
-                        ? SqlType.TEXT
-                        : fixedTypes == null && inferred.get(i).domain() != null
-                            ? inferred.get(i)
-                            : inferred.get(i).unconstrained())
-            .toList();
-    if (!types.equals(given)) {
-      typed = prepare(planned(), context, functions, types, true);
-    }
-    mayCallRoutines = calls != null || !typed.routines().isEmpty();
-    List<ResultColumn> columns = returnsRows ? typed.columns() : List.of();
-    described = new Described(context.schema(), declared, new Description(types, columns));
-    return described.description;
+    WeakCache.Entry<Programs.Key, Programs.Signature> signature =
+        programs.describe(
+            context, this, given, fixedTypes == null ? Typing.DECLARED : Typing.FIXED);
+    mayCallRoutines = calls != null || signature.value().callsRoutines();
+    described = new Described(context.schema(), declared, signature);
+    return signature.value().description();
   }
 
   /// Returns whether the current plan takes these parameters.

@@ -81,6 +81,7 @@ final class Commands {
       throw e;
     }
     command.owner = this;
+    command.hasStrictSyntax = interrupts.settings().isStrict();
     current = command;
     offer(command);
     return command;
@@ -91,6 +92,7 @@ final class Commands {
     synchronized (monitor) {
       Statement tree = parse(command.sql()).statement();
       command.tree = tree;
+      command.hasStrictSyntax = interrupts.settings().isStrict();
       current = command;
       if (closed) {
         releaseCurrent();

@@ -264,7 +264,7 @@ record Controls(Session session) {
     session.transactions.run(
         0,
         context -> {
-          context.setConstraints(set.names(), set.deferred());
+          context.transaction().deferred().set(context, set.names(), set.deferred());
           return true;
         });
   }

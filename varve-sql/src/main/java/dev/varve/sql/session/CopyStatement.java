@@ -2,6 +2,7 @@ package dev.varve.sql.session;
 
 import dev.varve.sql.copy.CopyInput;
 import dev.varve.sql.ddl.Privileges;
+import dev.varve.sql.exec.Planner;
 import dev.varve.sql.exec.Prepared;
 import dev.varve.sql.exec.Result;
 import dev.varve.sql.function.FunctionRegistry;
@@ -34,9 +35,9 @@ record CopyStatement(
   }
 
   private long insert(StatementContext context) {
-    Prepared plan = Prepared.ofCopy(copy, input, context, functions);
+    Prepared plan = new Prepared(Planner.ofCopy(copy, input, context, functions), context);
     Privileges.check(context, plan);
-    context.streamValuesIf(plan::streamsValues);
+    context.streamValuesIf(plan.program()::streamsValues);
     try (Result result = plan.execute(context, new Object[0])) {
       session.lastInsertId = context.generatedId();
       return result.updateCount();

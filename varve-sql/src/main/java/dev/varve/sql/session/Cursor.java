@@ -77,19 +77,19 @@ final class Cursor implements AutoCloseable {
     this.buffers = buffers;
     name = declare.name().text();
     holds = declare.hold();
-    columns = plan.columns();
-    keyed = plan.keyedTables();
+    columns = plan.program().columns();
+    keyed = plan.program().keyedTables();
     boolean scroll = Boolean.TRUE.equals(declare.scroll());
-    if (plan.writes() && (scroll || holds)) {
+    if (plan.program().writes() && (scroll || holds)) {
       throw new SqlException(
           SqlState.FEATURE_NOT_SUPPORTED, "a SCROLL or WITH HOLD cursor cannot lock rows");
     }
-    scrolls = declare.scroll() == null ? !plan.writes() : scroll;
+    scrolls = declare.scroll() == null ? !plan.program().writes() : scroll;
     description =
         new Activity.Cursor(name, sql, context.statementStart(), holds, declare.binary(), scrolls);
     running = new Running(plan, context, values.clone());
-    plan.awaitTables(context);
-    if (plan.writes()) {
+    plan.program().awaitTables(context);
+    if (plan.program().writes()) {
       source = plan.execute(context, running.values());
     } else {
       plan.declareShards(context, running.values());
@@ -136,9 +136,7 @@ final class Cursor implements AutoCloseable {
     failed = true;
     active = true;
     try (SqlResult result = statement.get()) {
-      if (result instanceof StreamingResult streaming) {
-        streaming.skipExport();
-      }
+      result.skipExport();
       columns = result.columns();
       kept = newBuffer();
       for (Object[] row = result.next(); row != null; row = result.next()) {
@@ -241,7 +239,7 @@ final class Cursor implements AutoCloseable {
   private void produce(Running query) {
     query.context().checkCancelled();
     if (source == null) {
-      source = query.plan().execute(query.context(), query.values());
+      source = query.context().metered(() -> query.plan().execute(query.context(), query.values()));
     }
     Object[] row = source.next();
     exhausted = row == null;
@@ -344,6 +342,6 @@ final class Cursor implements AutoCloseable {
 
   boolean reads(Table table) {
     return running != null
-        && running.plan().uses().stream().anyMatch(use -> use.relation() == table.id());
+        && running.plan().program().uses().stream().anyMatch(use -> use.relation() == table.id());
   }
 }

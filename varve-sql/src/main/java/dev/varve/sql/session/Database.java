@@ -70,6 +70,7 @@ public final class Database implements AutoCloseable {
 
   private static final class Shared {
     final FunctionRegistry functions = new FunctionRegistry();
+    final Programs programs = new Programs(functions);
     final SqlStore tables;
     final TemporaryObjects temporary;
     final Upgrade upgrade;
@@ -317,7 +318,14 @@ public final class Database implements AutoCloseable {
     Zone former = user.accounts().isInProcess() ? Zone.ofJvm() : Zone.UTC;
     admission.configure(settings, database, name, user, HomeZone.of(shared.tables, former));
     Session session =
-        new Session(shared.tables, store, shared.functions, settings, activity, this::release);
+        new Session(
+            shared.tables,
+            store,
+            shared.functions,
+            shared.programs,
+            settings,
+            activity,
+            this::release);
     session.caller(user);
     session.interrupts.enterDatabase(database.id());
     sessions.add(session);

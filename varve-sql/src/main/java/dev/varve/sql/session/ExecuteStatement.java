@@ -26,7 +26,7 @@ final class ExecuteStatement {
     @Nullable Object[] values = arguments(session, execute, target, cancellation);
     CatalogCommand.CreateFromQuery create = execute.into();
     if (create == null) {
-      return session.dispatch(target, values, cancellation, written);
+      return session.dispatcher.run(target, values, cancellation, written);
     }
     return fill(session, functions, create, target, values);
   }
@@ -44,7 +44,7 @@ final class ExecuteStatement {
                 c,
                 functions,
                 create,
-                () -> target.plan(c, functions, values),
+                () -> target.plan(c, session.programs, values),
                 c.pieces().forPlan(values))));
   }
 
@@ -54,7 +54,8 @@ final class ExecuteStatement {
     List<ResultColumn> columns = new ArrayList<>();
     for (String query : session.commands.named.arguments(execute)) {
       try (SqlResult result =
-          session.dispatch(session.commands.prepare(query), new Object[0], cancellation, null)) {
+          session.dispatcher.run(
+              session.commands.prepare(query), new Object[0], cancellation, null)) {
         Collections.addAll(values, PreparedStatements.onlyRow(result));
         columns.addAll(result.columns());
       }

@@ -31,29 +31,27 @@ final class RoutineHost implements Host {
   }
 
   SqlResult run(Statement.Do block) {
-    return run(
-        (context, owns) -> {
-          runner.anonymous(context, block, owns);
-          return FixedResult.count(0);
-        });
+    return run((context, owns) -> {
+      runner.anonymous(context, block, owns);
+      return FixedResult.count(0);
+    });
   }
 
   /// @param arguments evaluates the arguments of a `CALL`
   SqlResult call(Function<StatementContext, RoutineRunner.Invocation> arguments) {
-    return run(
-        (context, owns) -> {
-          Output output =
-              runner.procedure(
-                  context,
-                  owns ? session.transactions.run(0, arguments) : arguments.apply(context),
-                  owns);
-          List<Object[]> rows = new ArrayList<>();
-          for (Object[] row : output.rows()) {
-            rows.add(row.clone());
-            Values.export(rows.getLast(), session.settings());
-          }
-          return SqlResult.of(output.columns(), rows);
-        });
+    return run((context, owns) -> {
+      Output output =
+          runner.procedure(
+              context,
+              owns ? session.transactions.run(0, arguments) : arguments.apply(context),
+              owns);
+      List<Object[]> rows = new ArrayList<>();
+      for (Object[] row : output.rows()) {
+        rows.add(row.clone());
+        Values.export(rows.getLast(), session.settings());
+      }
+      return SqlResult.of(output.columns(), rows);
+    });
   }
 
   /// Outside a transaction the routine gets one that it may end. Otherwise it is one statement.
@@ -107,11 +105,9 @@ final class RoutineHost implements Host {
         routine.transaction(),
         () -> {
           try (SqlResult result =
-              session.dispatch(command, new Object[0], new Cancellation(0), null)) {
+              session.dispatcher.run(command, new Object[0], new Cancellation(0), null)) {
             List<@Nullable Object[]> rows = new ArrayList<>();
-            if (result instanceof StreamingResult streaming) {
-              streaming.skipExport();
-            }
+            result.skipExport();
             for (Object[] row = result.next(); row != null; row = result.next()) {
               routine.charge(Values.sizeOfAll(row));
               rows.add(row);

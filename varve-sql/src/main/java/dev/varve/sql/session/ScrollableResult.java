@@ -37,9 +37,7 @@ public final class ScrollableResult implements SqlResult {
 
   /// Reads up to `limit` rows of an unread result, and closes it. The rows spill to disk.
   public static ScrollableResult copy(Session session, Store store, SqlResult source, long limit) {
-    if (source instanceof StreamingResult streaming) {
-      streaming.skipExport();
-    }
+    source.skipExport();
     RowBuffer buffer =
         new RowBuffer(
             new Workspace(Tuning.STANDARD, store, () -> {}),

@@ -5,20 +5,13 @@ import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.RequiredVersion;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.ShortenedNames;
 import dev.varve.sql.copy.CopyInput;
-import dev.varve.sql.ddl.DdlExecutor;
-import dev.varve.sql.ddl.OnlineIndexes;
-import dev.varve.sql.ddl.Privileges;
-import dev.varve.sql.ddl.VacuumFull;
-import dev.varve.sql.exec.Prepared;
-import dev.varve.sql.exec.Result;
+import dev.varve.sql.exec.Planner;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.function.CatalogNames;
 import dev.varve.sql.function.FunctionRegistry;
 import dev.varve.sql.memory.SqlMemory;
-import dev.varve.sql.plan.CurrentRow;
 import dev.varve.sql.plan.ResultColumn;
-import dev.varve.sql.routine.RoutineRunner;
 import dev.varve.sql.setting.Notice;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.setting.Settings;
@@ -28,8 +21,6 @@ import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.ShardSession;
-import dev.varve.sql.syntax.CatalogCommand;
-import dev.varve.sql.syntax.Ddl;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
@@ -61,16 +52,14 @@ import org.jspecify.annotations.Nullable;
 /// @threads safe; calls other than [#cancel] wait for each other
 /// @lifetime until [#close]
 public final class Session implements AutoCloseable {
-  /// The cursors and buffers of an open result, beyond those that its operators charge.
-  private static final int RESULT_BYTES = 4096;
-
   final Interrupts interrupts;
   final Transactions transactions;
   final Cursors cursors;
   final Deque<StreamingResult> results = new ArrayDeque<>();
 
   final SqlStore store;
-  private final FunctionRegistry functions;
+  final Programs programs;
+  final Dispatcher dispatcher;
   private final Consumer<Session> onClose;
   final Commands commands;
   final RoutineHost routines;
@@ -86,12 +75,13 @@ public final class Session implements AutoCloseable {
       SqlStore store,
       Store spill,
       FunctionRegistry functions,
+      Programs programs,
       Settings settings,
       Activity activity,
       Consumer<Session> onClose) {
     interrupts = new Interrupts(settings, activity);
     this.store = store;
-    this.functions = functions;
+    this.programs = programs;
     this.onClose = onClose;
     interrupts.logIn(store, Caller.EMBEDDED);
     memory = interrupts.memory(store);
@@ -102,6 +92,7 @@ public final class Session implements AutoCloseable {
     routines = new RoutineHost(this, functions);
     interrupts.routines(routines.runner);
     transactions = new Transactions(store, functions, interrupts, results, cursors);
+    dispatcher = new Dispatcher(this, functions);
     activity.attach(
         this::cancel,
         () -> Thread.ofPlatform().daemon().name("varve-sql-close").start(this::close),
@@ -143,10 +134,13 @@ public final class Session implements AutoCloseable {
   }
 
   /// Plans a query or DML to learn its column and parameter types. Returns null for other commands.
-  public synchronized @Nullable Prepared describe(Command command) {
+  public synchronized @Nullable Program describe(Command command) {
     List<SqlType> unknown = Collections.nCopies(command.parameterCount(), SqlType.NULL);
-    Function<StatementContext, Prepared> plan =
-        context -> Prepared.prepare(command.planned(), context, functions, unknown);
+    Function<StatementContext, Program> plan =
+        context ->
+            programs
+                .plan(context, command, command.planned(), unknown, Planner.Typing.VALUES)
+                .value();
     return command.isPlanned()
         ? guarded(command.sql(), new Cancellation(0), () -> run(plan))
         : null;
@@ -186,10 +180,10 @@ public final class Session implements AutoCloseable {
   Description plan(Command command, List<SqlType> declared) {
     SqlTransaction transaction = transactions.open();
     if (transaction != null && transaction.isStarted()) {
-      return run(context -> command.describe(context, functions, declared));
+      return run(context -> command.describe(context, programs, declared));
     }
     try (SqlTransaction own = store.begin(Isolation.READ_COMMITTED, true, interrupts)) {
-      return own.run(0, context -> command.describe(context, functions, declared));
+      return own.run(0, context -> command.describe(context, programs, declared));
     }
   }
 
@@ -252,7 +246,7 @@ public final class Session implements AutoCloseable {
           cancellation,
           () ->
               StatementTracker.follow(
-                  tracker.start(command), dispatch(command, values, cancellation, written)));
+                  tracker.start(command), dispatcher.run(command, values, cancellation, written)));
     } finally {
       commands.releaseCurrent();
     }
@@ -301,7 +295,7 @@ public final class Session implements AutoCloseable {
             () -> {
               StatementTracker.Run run = tracker.start(command);
               long[] changed = {0};
-              new Batches(this, functions, command, rows)
+              new Batches(this, command, rows)
                   .run(
                       cancellation,
                       written,
@@ -351,149 +345,6 @@ public final class Session implements AutoCloseable {
       transactions.settle();
       interrupts.exit();
     }
-  }
-
-  SqlResult dispatch(
-      Command command,
-      @Nullable Object[] values,
-      Cancellation cancellation,
-      @Nullable List<Object[]> written) {
-    CopyInput input = values.length == 1 && values[0] instanceof CopyInput given ? given : null;
-    if (input == null && values.length != command.parameterCount()) {
-      throw new SqlException(
-          SqlState.UNDEFINED_PARAMETER,
-          "expected " + command.parameterCount() + " parameter values, found " + values.length);
-    }
-    if (!routines.runner.isRunning()) {
-      interrupts.notices().clear();
-    }
-    Statement statement = command.takeExecuted();
-    if (!(statement instanceof Statement.Rollback
-        || statement instanceof Statement.Commit
-        || statement instanceof Statement.PrepareTransaction)) {
-      transactions.requireUsable();
-    }
-    Controls.verify(this, command);
-    if (settings().isStrict() && !command.isPlanned()) {
-      StrictStatements.check(this, statement);
-    }
-    if (input != null) {
-      if (!(statement instanceof Statement.Copy copy && copy.in())) {
-        throw new SqlException(SqlState.SYNTAX_ERROR, "expected COPY ... FROM STDIN");
-      }
-      return new CopyStatement(this, functions, copy, input).run();
-    }
-    if (statement instanceof Statement.Execute execute) {
-      return ExecuteStatement.run(this, functions, execute, cancellation, written);
-    }
-    if (!command.isPlanned()) {
-      return statement instanceof Ddl
-          ? ShortenedNames.resolve(schema(), command.sql(), statement, this::runUnplanned)
-          : runUnplanned(statement);
-    }
-    CatalogCommand.CreateFromQuery create = command.fills;
-    if (create != null) {
-      return ExecuteStatement.fill(this, functions, create, command, values);
-    }
-    if (statement instanceof Statement.Call) {
-      return routines.call(context -> {
-        Prepared plan = command.plan(context, functions, values);
-        Privileges.check(context, plan);
-        return RoutineRunner.Invocation.of(plan, context, context.pieces().forPlan(values));
-      });
-    }
-    if (statement instanceof Statement.Declare declare && !declare.hold()) {
-      var _ = transactions.require();
-    }
-    int before = written == null ? 0 : written.size();
-    return run(context -> {
-      if (written != null) {
-        written.subList(before, written.size()).clear();
-        context.onRow((_, row) -> written.add(row.clone()));
-      }
-      context.charge(Values.sizeOfAll(values));
-      Prepared plan = command.plan(statement, context, functions, values);
-      commands.offer(command);
-      command.hasRun = true;
-      Privileges.check(context, plan);
-      if (statement instanceof Statement.Declare declare) {
-        // The effects of a portal wait for its Execute message, so Portals defers it.
-        command.deferred = !command.declares && plan.runsForEffects();
-        if (!command.deferred) {
-          cursors.declare(declare, command.sql(), plan, context, context.pieces().forPlan(values));
-        }
-        return FixedResult.count(0);
-      }
-      if (written == null) {
-        context.streamValuesIf(plan::streamsValues);
-      }
-      // Once the changes are made, nothing may keep the caller from reading what they return.
-      SqlResult result =
-          start(
-              plan,
-              context,
-              context.pieces().forPlan(values),
-              plan.writes() ? Cancellation.never() : cancellation);
-      tracker.ran(plan);
-      lastInsertId = context.generatedId();
-      return result;
-    });
-  }
-
-  private SqlResult runUnplanned(Statement statement) {
-    if (statement instanceof Statement.Control control) {
-      SqlResult result = new Controls(this).execute(control);
-      if (control instanceof Statement.Show) {
-        store.observeAll(interrupts);
-      }
-      return result;
-    }
-    boolean alone = transactions.current() == null;
-    if (statement instanceof Ddl.OfCatalog(CatalogCommand.SetSystem _)
-        && !alone
-        && !transactions.implicit) {
-      throw new SqlException(
-          SqlState.ACTIVE_SQL_TRANSACTION, "ALTER SYSTEM cannot run inside a transaction block");
-    }
-    if (statement instanceof Ddl.Analyze vacuum && vacuum.full() && alone && !readOnly()) {
-      new VacuumFull(store, functions, interrupts).run(vacuum);
-      return FixedResult.count(0);
-    }
-    if (statement instanceof Ddl ddl
-        && alone
-        && !readOnly()
-        && new OnlineIndexes(store, functions, interrupts).run(ddl)) {
-      return FixedResult.count(0);
-    }
-    return FixedResult.count(
-        run(context -> DdlExecutor.run(context, functions, (Ddl) statement, alone)));
-  }
-
-  private SqlResult start(
-      Prepared plan,
-      StatementContext context,
-      @Nullable Object[] values,
-      Cancellation cancellation) {
-    if (plan.returnsRows()) {
-      context.charge(RESULT_BYTES); // Nothing would close the rows if this failed later.
-    }
-    CurrentRow current = plan.currentRow();
-    Result rows =
-        plan.execute(context, current == null ? values : cursors.locate(current, context, values));
-    if (!plan.returnsRows()) {
-      try (rows) {
-        return FixedResult.count(Math.max(0, rows.updateCount()));
-      }
-    }
-    StreamingResult result = new StreamingResult(this, plan.columns(), rows, context, cancellation);
-    results.add(result);
-    try {
-      result.start();
-    } catch (RuntimeException | Error e) {
-      result.close();
-      throw e;
-    }
-    return result;
   }
 
   <T> T run(Function<StatementContext, T> body) {
@@ -585,7 +436,7 @@ public final class Session implements AutoCloseable {
         new Cancellation(0),
         () ->
             run(context -> {
-              context.suspendChecks(suspend);
+              context.transaction().deferred().suspend(suspend);
               return suspend;
             }));
   }

@@ -36,6 +36,9 @@ public interface SqlResult extends AutoCloseable {
   /// next call of [#next].
   default void streamValues() {}
 
+  /// Makes [#next] return values as the engine holds them, for rows that stay inside Varve.
+  default void skipExport() {}
+
   /// Reads all remaining rows.
   default List<List<@Nullable Object>> toList() {
     List<List<@Nullable Object>> rows = new ArrayList<>();

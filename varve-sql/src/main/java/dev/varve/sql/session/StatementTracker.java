@@ -3,6 +3,7 @@ package dev.varve.sql.session;
 import dev.varve.sql.catalog.Catalog;
 import dev.varve.sql.catalog.ExtensionKind;
 import dev.varve.sql.exec.Prepared;
+import dev.varve.sql.exec.Program;
 import dev.varve.sql.monitor.Incident;
 import dev.varve.sql.monitor.IncidentLog;
 import dev.varve.sql.setting.SettingTable;
@@ -23,7 +24,7 @@ final class StatementTracker {
     private final String sql;
     private StatementTotals.@Nullable Key key;
     private String text = "";
-    private @Nullable Prepared plan;
+    private @Nullable Program plan;
     private long nanos;
     private long rows;
     private long started = System.nanoTime();
@@ -169,7 +170,7 @@ final class StatementTracker {
     if (run != null && result instanceof StreamingResult rows) {
       rows.track(run);
     } else if (run != null) {
-      run.pause(result.updateCount());
+      run.pause(result instanceof BufferedResult few ? few.rowCount() : result.updateCount());
       run.report();
     }
     return result;

@@ -157,8 +157,8 @@ final class StreamingResult implements SqlResult {
     return copy;
   }
 
-  /// Makes [#next] return values as the engine holds them.
-  void skipExport() {
+  @Override
+  public void skipExport() {
     exports = false;
   }
 

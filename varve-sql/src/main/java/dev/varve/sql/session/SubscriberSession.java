@@ -47,6 +47,7 @@ public final class SubscriberSession implements AutoCloseable {
             store,
             store.storage.store(),
             functions,
+            new Programs(functions),
             settings,
             new Activity(settings),
             ended -> store.activities().remove(ended.interrupts));

@@ -19,6 +19,7 @@ import dev.varve.sql.type.time.IntervalStyle;
 import dev.varve.sql.type.time.Zone;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -606,6 +607,16 @@ public final class Settings implements TypeContext {
   /// Returns the current state. It is the same object until something is set.
   public Mark mark() {
     return state;
+  }
+
+  /// Returns the values that could affect a plan. Sessions with equal lists plan alike.
+  public List<Object> forPlanning() {
+    return Arrays.asList(
+        state
+            .current
+            .withModesOf(Snapshot.DEFAULTS)
+            .with(SettingTable.APPLICATION_NAME, SettingTable.APPLICATION_NAME.initial)
+            .slots);
   }
 
   /// Returns, as text, the values that differ from the built-in ones and that a session can set.

@@ -6,7 +6,6 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.storage.commit.CommitGate;
 import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.Channels;
-import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -37,8 +36,12 @@ final class CommitSteps {
   void run() {
     boolean durable = false;
     try {
-      // A procedure commits under its caller's check, which must not stop the commit halfway.
-      WorkMeter.runUnchecked(this::commitChanges);
+      if (transaction.hasChanges() || transaction.intent() != CommitGate.Intent.NONE) {
+        // A procedure commits under its caller's check, which must not stop the commit halfway.
+        WorkMeter.runUnchecked(this::commitChanges);
+      } else {
+        commitNothing();
+      }
       if (ticket != null) {
         // A message may speak of anything that the transaction has read.
         store.observeAll(transaction.interrupts);
@@ -53,9 +56,17 @@ final class CommitSteps {
   }
 
   private void takeTicket() {
-    Signals signals = transaction.signals;
-    if (signals != null) {
-      ticket = store.channels().ticket(signals, transaction.interrupts.activity());
+    SessionResources resources = SessionResources.find(transaction);
+    ticket = resources == null ? null : resources.takeTicket();
+  }
+
+  /// Ends a transaction that has nothing to store.
+  private void commitNothing() {
+    try {
+      takeTicket();
+      transaction.succeeded = true;
+    } finally {
+      transaction.close();
     }
   }
 
@@ -63,18 +74,13 @@ final class CommitSteps {
     CompletableFuture<Void> durable;
     boolean working = transaction.interrupts.setWorking(true);
     try {
-      if (!transaction.hasChanges() && transaction.intent() == CommitGate.Intent.NONE) {
-        takeTicket();
-        transaction.succeeded = true;
-        return;
-      }
       Schema own = transaction.changedSchema;
       if (own != null) {
         var _ = transaction.id();
         SchemaCommit.prefetchDrops(store, own);
       }
       transaction.participants.forEach(Participant::prepare);
-      transaction.tables.prefetchSeries();
+      transaction.tables().prefetchSeries();
       takeTicket();
       durable = transaction.participants.commit(this::apply);
     } catch (OutOfMemoryError e) {
@@ -101,7 +107,7 @@ final class CommitSteps {
       store.derivedIndexes.close(false);
     }
     if (transaction.recordedChanges) {
-      transaction.tables.reportChanges();
+      transaction.tables().reportChanges();
     }
     if (transaction.retentionDue || transaction.changedSchema != null) {
       store.maintain();

@@ -73,6 +73,11 @@ public final class DeferredChecks implements Participant {
     this.transaction = transaction;
   }
 
+  /// Suspends the checks at the end of each statement, or resumes them with the running one.
+  public void suspend(boolean value) {
+    suspended = value;
+  }
+
   public boolean isSuspended() {
     return suspended;
   }
@@ -232,7 +237,8 @@ public final class DeferredChecks implements Participant {
     }
   }
 
-  void set(StatementContext context, List<Name> names, boolean deferred) {
+  /// Runs `SET CONSTRAINTS` for the constraints with these names, or for all if there are none.
+  public void set(StatementContext context, List<Name> names, boolean deferred) {
     if (names.isEmpty()) {
       modes = Lazy.add(modes, new Mode(context.statement, 0, null, deferred));
     }

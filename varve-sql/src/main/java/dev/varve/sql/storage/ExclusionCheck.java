@@ -77,8 +77,16 @@ final class ExclusionCheck {
     if (other != null) {
       byte[] key = Keys.concat(prefix, rowKey);
       context.transaction.charge(256 + 3L * key.length + Values.sizeOfAll(values));
-      context.transaction.deferred.add(
-          context, rows.table, rows.table, index.name(), index.deferral(), at -> recheck(at, key));
+      context
+          .transaction
+          .deferred()
+          .add(
+              context,
+              rows.table,
+              rows.table,
+              index.name(),
+              index.deferral(),
+              at -> recheck(at, key));
     }
   }
 

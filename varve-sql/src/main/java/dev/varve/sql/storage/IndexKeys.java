@@ -16,6 +16,7 @@ import dev.varve.sql.type.Values;
 import dev.varve.sql.type.range.RangeType;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -80,7 +81,12 @@ public final class IndexKeys {
             && index.type(table, positions.size() - 1).definition() instanceof RangeType;
   }
 
-  private boolean reads(int column) {
+  /// Returns whether the entries depend on one of some columns.
+  boolean readsAny(BitSet columns) {
+    return IntStream.of(operands).anyMatch(columns::get);
+  }
+
+  boolean reads(int column) {
     return index.columns().contains(column)
         || (predicate != null && predicate.reads(column))
         || Arrays.stream(expressions).anyMatch(part -> part != null && part.reads(column));

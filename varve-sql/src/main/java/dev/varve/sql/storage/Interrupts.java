@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Caller;
 import dev.varve.sql.catalog.Catalog;
+import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.identity.Identity;
 import dev.varve.sql.identity.SessionSchema;
@@ -14,6 +15,7 @@ import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.txn.FaultPoint;
+import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.HashMap;
@@ -201,6 +203,24 @@ public final class Interrupts implements MemoryUser, Identity.Holder {
   public void enterDatabase(int id) {
     names.database(id);
     activity.database(id);
+  }
+
+  /// For work without a session: runs an action in a schema's database, with that schema at the end
+  /// of the search path.
+  public <T extends @Nullable Object> T runIn(Namespace home, Supplier<T> action) {
+    int database = activity.database();
+    Settings.Mark before = settings.mark();
+    try {
+      enterDatabase(home.database());
+      settings.set(
+          SettingTable.SEARCH_PATH,
+          settings.get(SettingTable.SEARCH_PATH) + ", " + Names.quote(home.name()),
+          true);
+      return action.get();
+    } finally {
+      settings.rollbackTo(before);
+      enterDatabase(database);
+    }
   }
 
   /// Returns the session's view of a catalog.

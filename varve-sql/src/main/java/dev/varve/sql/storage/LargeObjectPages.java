@@ -125,7 +125,7 @@ public record LargeObjectPages(StatementContext context, int database) implement
 
   @Override
   public List<@Nullable Descriptor> descriptors() {
-    return transaction().descriptors();
+    return SessionResources.of(transaction()).descriptors();
   }
 
   @Override

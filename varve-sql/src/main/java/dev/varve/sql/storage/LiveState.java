@@ -52,12 +52,12 @@ public record LiveState(StatementContext context) implements SessionAccess {
   @Override
   public Signals signals() {
     store().requireLeader("notifications");
-    return context.transaction.signals();
+    return SessionResources.of(context.transaction).signals();
   }
 
   @Override
   public String exportSnapshot() {
-    return context.transaction.exportSnapshot();
+    return SessionResources.of(context.transaction).exportSnapshot();
   }
 
   @Override
@@ -121,7 +121,7 @@ public record LiveState(StatementContext context) implements SessionAccess {
       return store().ids.ofCatalog(context.schema().catalog()) & 0xFFFF_FFFFL;
     }
     byte[] row =
-        context.rechecking
+        context.writes().rechecking
             ? context.transaction.state(table.space()).committed(key)
             : context.read(table.space(), key);
     return row == null ? TransactionIds.FROZEN : RowCodec.writer(row);

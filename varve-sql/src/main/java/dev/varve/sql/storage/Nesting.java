@@ -96,7 +96,7 @@ public final class Nesting {
   public void requireUnused(Table table) {
     if (isActive()
         && (scanned.contains(table.id())
-            || callers.stream().anyMatch(caller -> caller.changes(table)))) {
+            || callers.stream().anyMatch(caller -> caller.writes().changes(table)))) {
       throw inUse(table);
     }
   }

@@ -30,7 +30,9 @@ public interface Participant {
     COPIES,
     MOVES,
     /// Rows that are copied while others write them.
-    TRANSFERS
+    TRANSFERS,
+    /// Closed last, because the others may still use them.
+    RESOURCES
   }
 
   /// Why a mark is taken.

@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
 final class Participants {
   private static final int ROLES = Participant.Role.values().length;
 
-  private final @Nullable Participant[] all = new Participant[ROLES];
+  private static final Participant[] NONE = {};
+
+  /// Indexed by role, or empty until the first has joined.
+  private @Nullable Participant[] all = NONE;
 
   @Nullable Participant find(Participant.Role role) {
-    return all[role.ordinal()];
+    return all.length == 0 ? null : all[role.ordinal()];
   }
 
   void add(Participant.Role role, Participant participant) {
+    all = all.length == 0 ? new Participant[ROLES] : all;
     assert all[role.ordinal()] == null : role;
     all[role.ordinal()] = participant;
   }
@@ -30,7 +34,7 @@ final class Participants {
   /// Returns the marks by role. The list is empty if nobody needs one.
   List<long[]> mark(Participant.Point point) {
     List<long[]> marks = List.of();
-    for (int i = 0; i < ROLES; i++) {
+    for (int i = 0; i < all.length; i++) {
       Participant each = all[i];
       long[] mark = each == null ? Participant.NO_MARK : each.mark(point);
       if (mark.length > 0) {
@@ -45,7 +49,7 @@ final class Participants {
   }
 
   void rollBack(List<long[]> marks, int statement, boolean releasesLocks) {
-    for (int i = 0; i < ROLES; i++) {
+    for (int i = 0; i < all.length; i++) {
       Participant each = all[i];
       if (each != null) {
         each.rollBack(
@@ -101,7 +105,7 @@ final class Participants {
   }
 
   private CompletableFuture<Void> commitFrom(int first, Supplier<CompletableFuture<Void>> last) {
-    for (int i = first; i < ROLES; i++) {
+    for (int i = first; i < all.length; i++) {
       Participant each = all[i];
       if (each != null) {
         int next = i + 1;

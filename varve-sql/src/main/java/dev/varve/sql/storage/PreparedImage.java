@@ -56,7 +56,8 @@ final class PreparedImage {
 
   /// Returns the last chunk.
   byte[] write() {
-    if (transaction.needsSession()) {
+    SessionResources resources = SessionResources.find(transaction);
+    if (resources != null && resources.needsSession()) {
       throw PreparedTransactions.unsupported(
           "used LISTEN, UNLISTEN or NOTIFY, or exported a snapshot");
     }
@@ -65,11 +66,11 @@ final class PreparedImage {
       Optional.ofNullable(transaction.participant(role))
           .ifPresent(each -> each.save(piece -> start(PIECE).choice(role).bytes(piece)));
     }
-    transaction.tables.all().forEach(this::table);
+    transaction.tables().all().forEach(this::table);
     transaction.writeSets().forEach(this::set);
-    transaction.tables.all().forEach(this::claims);
+    transaction.tables().all().forEach(this::claims);
     transaction
-        .tables
+        .tables()
         .seriesChanges()
         .forEach((space, changes) -> {
           times(space, false, changes.written);

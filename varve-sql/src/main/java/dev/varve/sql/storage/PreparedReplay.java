@@ -82,7 +82,7 @@ final class PreparedReplay {
           transaction.recordedChanges = in.flag();
         }
         case PreparedImage.TIMES -> {
-          SeriesChanges changes = transaction.tables.changesOf(space(in));
+          SeriesChanges changes = transaction.tables().changesOf(space(in));
           (in.flag() ? changes.removed : changes.written).add(in.number(), in.number());
         }
         case PreparedImage.READ ->

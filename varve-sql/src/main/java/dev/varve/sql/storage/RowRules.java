@@ -9,9 +9,11 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TimeSeries;
+import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.catalog.Validity;
 import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.row.KeptFields;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
@@ -203,6 +205,30 @@ public final class RowRules {
     return operands.stream().anyMatch(defaults[column]::reads);
   }
 
+  /// Returns for each column whether a rule needs its value in an update of some columns, or null
+  /// if the rules need whole rows.
+  public boolean @Nullable [] neededByUpdate(BitSet assigned) {
+    if (generated.length > 0
+        || partitionKeys != null
+        || table.series() != null
+        || table.distribution() != null
+        || table.space().columnar()
+        || Stream.of(indexes).anyMatch(keys -> keys.index.unique() && keys.readsAny(assigned))) {
+      return null;
+    }
+    boolean[] needed = new boolean[columns.length];
+    for (int i = 0; i < needed.length; i++) {
+      int column = i;
+      needed[i] =
+          assigned.get(i)
+              || UserTypes.anyPart(columns[i].type(), part -> part.domain() != null)
+              || Stream.of(conditions).anyMatch(check -> check.reads(column))
+              || table.foreignKeys().stream().anyMatch(key -> key.columns().contains(column))
+              || Stream.of(indexes).anyMatch(keys -> keys.reads(column));
+    }
+    return needed;
+  }
+
   /// Fills in the columns that a stored row lacks.
   public void computeVirtual(StatementContext context, @Nullable Object[] row) {
     for (int i : generated) {
@@ -380,6 +406,9 @@ public final class RowRules {
       int ordinal,
       @Nullable Object given,
       Purpose purpose) {
+    if (given instanceof KeptFields) {
+      return given;
+    }
     Column column = columns[ordinal];
     if (column.sequenceId() != 0) {
       return number(context, column, given);

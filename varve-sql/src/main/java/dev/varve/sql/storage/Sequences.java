@@ -65,7 +65,8 @@ public record Sequences(StatementContext context) implements SequenceAccess {
   @SuppressWarnings("ReferenceEquality")
   void requireUsable(Column column) {
     Caller caller = context.caller();
-    if (column.isIdentity() || (context.numbered == column && context.numberedBy == caller)) {
+    if (column.isIdentity()
+        || (context.writes().numbered == column && context.writes().numberedBy == caller)) {
       return;
     }
     int id = column.sequenceId();
@@ -75,8 +76,8 @@ public record Sequences(StatementContext context) implements SequenceAccess {
           .withHint(
               "Its owner can GRANT USAGE ON SEQUENCE. An identity column needs no privilege.");
     }
-    context.numbered = column;
-    context.numberedBy = caller;
+    context.writes().numbered = column;
+    context.writes().numberedBy = caller;
   }
 
   /// Advances a sequence for a row that the transaction writes.

@@ -29,7 +29,7 @@ record SeriesWrites(TransactionCommit commit, @Nullable Appends appends) impleme
     SqlTransaction transaction = commit.transaction;
     Schema schema = commit.schema();
     transaction.interrupts.zoneLags.write(commit.store, batch, schema);
-    for (TableRows rows : transaction.tables.all()) {
+    for (TableRows rows : transaction.tables().all()) {
       Table table = rows.table.space().columnar() ? schema.findTable(rows.table.id()) : null;
       WriteSet writes =
           table == null || !table.space().columnar() ? null : transaction.findWrites(table.space());
@@ -51,7 +51,7 @@ record SeriesWrites(TransactionCommit commit, @Nullable Appends appends) impleme
   public void storing(long number) {
     commit
         .transaction
-        .tables
+        .tables()
         .seriesChanges()
         .forEach((space, changes) -> {
           SpaceState state = commit.store.find(space);

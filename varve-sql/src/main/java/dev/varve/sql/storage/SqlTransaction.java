@@ -5,18 +5,15 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.kv.Isolation;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Snapshot;
-import dev.varve.kv.SpillFile;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.function.LargeObjects;
 import dev.varve.sql.memory.SqlMemory;
 import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.commit.CommitGate;
 import dev.varve.sql.txn.BulkSink;
 import dev.varve.sql.txn.LockMode;
-import dev.varve.sql.txn.Signals;
 import dev.varve.sql.txn.Spill;
 import dev.varve.sql.txn.Transaction;
 import dev.varve.sql.txn.TransactionIds;
@@ -24,14 +21,14 @@ import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A SQL transaction: a snapshot, statements, tables and an optional schema change.
+/// A SQL transaction: a snapshot, statements, tables and an optional schema change. Its helpers are
+/// created on first use, so a query in auto-commit mode has none.
 ///
 /// @threads one at a time
 /// @lifetime until [#commit] or [#close]
@@ -90,7 +87,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   boolean usesReserve;
 
   final SqlMemory.Account memory;
-  final DeferredChecks deferred = new DeferredChecks(this);
+  private @Nullable DeferredChecks deferred;
   final Participants participants = new Participants();
 
   /// The schema with this transaction's changes, if it has made any.
@@ -101,15 +98,12 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   private boolean hasRead;
 
-  /// The files of backlogs, which close with the transaction.
-  private List<SpillFile> spillFiles = Lazy.list();
-
-  final Nesting nesting = new Nesting(this);
+  private @Nullable Nesting nesting;
 
   /// The sequences whose positions the commit stores.
   List<SequenceCounter> sequences = Lazy.list();
 
-  private final TransactionLocks locks = new TransactionLocks(this);
+  private @Nullable TransactionLocks locks;
 
   /// The number of open results that may still read this transaction's writes.
   private int readers;
@@ -120,13 +114,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   private final Isolation isolation;
   private final boolean readOnly;
   private final boolean deputy;
-  final OpenTables tables = new OpenTables(this);
+  private @Nullable OpenTables tables;
   private @Nullable ReadView view;
   @Nullable Instant now;
 
-  @Nullable Signals signals;
-  private @Nullable List<LargeObjects.@Nullable Descriptor> descriptors;
-  private List<String> exports = List.of();
   private boolean ended;
 
   /// Rolls back to the session's last savepoint, if it has one.
@@ -161,7 +152,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     this.interrupts = interrupts;
     memory = interrupts.memory(store);
     reads = isolation == Isolation.SERIALIZABLE && !readOnly ? new ReadSet() : null;
-    participants.add(Participant.Role.CHECKS, deferred);
   }
 
   /// Returns the transaction's id, which it gets now if it has none.
@@ -241,7 +231,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns whether a commit would change this store.
   public boolean hasLocalChanges() {
-    return hasWrites() || tables.hasAppended() || tables.dropsBands() || changesSchema();
+    return hasWrites()
+        || changesSchema()
+        || (tables != null && (tables.hasAppended() || tables.dropsBands()));
   }
 
   /// Returns whether the transaction has changed the schema.
@@ -256,11 +248,22 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns the checks that wait for the end of a statement or for the commit.
   public DeferredChecks deferred() {
+    if (deferred == null) {
+      deferred = join(Participant.Role.CHECKS, new DeferredChecks(this));
+    }
     return deferred;
+  }
+
+  /// Returns the number of checks that have been deferred.
+  int pendingChecks() {
+    return deferred == null ? 0 : deferred.count();
   }
 
   /// Returns the tables that the transaction changes or locks rows of.
   public OpenTables tables() {
+    if (tables == null) {
+      tables = new OpenTables(this);
+    }
     return tables;
   }
 
@@ -281,20 +284,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (reads != null) {
       reads.addRollUp(source, state);
     }
-  }
-
-  /// Creates a spill file, which is closed at the latest with the transaction.
-  public SpillFile openSpillFile() {
-    SpillFile file =
-        interrupts.activity().tempFiles().meter(store.storage.store().createSpillFile());
-    spillFiles = Lazy.add(spillFiles, file);
-    return file;
-  }
-
-  /// Closes a file of [#openSpillFile].
-  public void closeSpillFile(SpillFile file) {
-    spillFiles.remove(file);
-    file.close();
   }
 
   /// Returns whether the transaction was read-only from its start.
@@ -326,27 +315,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns the transaction's table and advisory locks.
   public TransactionLocks locks() {
+    if (locks == null) {
+      locks = new TransactionLocks(this);
+    }
     return locks;
-  }
-
-  /// Returns whether it has used `LISTEN`, `UNLISTEN` or `NOTIFY`, or exported a snapshot.
-  boolean needsSession() {
-    return (signals != null && !signals.isEmpty()) || !exports.isEmpty();
-  }
-
-  Signals signals() {
-    requireOpen();
-    if (signals == null) {
-      signals = store.channels().signals(this);
-    }
-    return signals;
-  }
-
-  List<LargeObjects.@Nullable Descriptor> descriptors() {
-    if (descriptors == null) {
-      descriptors = new ArrayList<>();
-    }
-    return descriptors;
   }
 
   /// Returns the session's memory account.
@@ -372,7 +344,15 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Returns the statements that are waiting for routines.
   public Nesting nesting() {
+    if (nesting == null) {
+      nesting = new Nesting(this);
+    }
     return nesting;
+  }
+
+  /// Returns the statement that the client sent, if it is waiting for a routine.
+  @Nullable StatementContext outermost() {
+    return nesting == null ? null : nesting.outermost();
   }
 
   /// Returns whether a statement has run or a table was locked.
@@ -437,16 +417,14 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return requireNonNull(view);
   }
 
+  /// Returns the snapshot of the running statement.
+  ReadView lastView() {
+    return requireNonNull(view);
+  }
+
   public void replaceView(ReadView fresh) {
     releaseView();
     view = fresh;
-  }
-
-  /// Offers the running statement's snapshot to other transactions until this one ends.
-  String exportSnapshot() {
-    requireOpen();
-    exports = store.exportedSnapshots.add(exports, requireNonNull(view));
-    return exports.getLast();
   }
 
   /// Makes this transaction read a snapshot that another has exported.
@@ -499,7 +477,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
         writeCount(),
         sink == null ? Participant.NO_MARK : sink.mark(),
         lockCount(),
-        locks.mark(),
+        locks == null ? TransactionLocks.Mark.NONE : locks.mark(),
         changedSchema,
         participants.mark(point));
   }
@@ -508,9 +486,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   public void rollbackTo(Mark mark) {
     rejectIf(ended);
     undo(mark, true);
-    deferred.suspended &= nesting.isActive();
+    if (deferred != null) {
+      deferred.suspended &= outermost() != null;
+    }
     unlockAfter(mark.locks());
-    locks.rollbackTo(mark.others());
+    locks().rollbackTo(mark.others());
     store.lockWaits.released(interrupts);
     trimMemory();
   }
@@ -519,9 +499,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     undoAfter(mark.writes());
     if (sink != null) {
       sink.rollBack(mark.inserts());
-    }
-    if (signals != null) {
-      signals.undoAfter(mark.statement());
     }
     changedSchema = mark.schema();
     participants.rollBack(mark.participants(), mark.statement(), releasesLocks);
@@ -582,7 +559,7 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   public TableRows rows(Table table, Schema schema, LockMode mode) {
-    return tables.rows(table, schema, mode);
+    return tables().rows(table, schema, mode);
   }
 
   @Override
@@ -666,10 +643,10 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   /// Runs the deferred checks and triggers, as a commit would.
   public void runDeferred() {
-    if (!ended && deferred.count() > 0) {
+    if (!ended && pendingChecks() > 0) {
       boolean working = interrupts.setWorking(true);
       try {
-        deferred.prepare();
+        deferred().prepare();
       } finally {
         interrupts.setWorking(working);
       }
@@ -729,7 +706,9 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (readers == 0 && stagedWrites != null) {
       stagedWrites.close();
     }
-    tables.noteReaders(readers);
+    if (tables != null) {
+      tables.noteReaders(readers);
+    }
     closeSink();
   }
 
@@ -764,9 +743,6 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     if (interrupts.changing == this) {
       interrupts.changing = null;
     }
-    if (!exports.isEmpty()) {
-      exports.forEach(store.exportedSnapshots::remove);
-    }
     if (reads != null) {
       store.watchers.remove(reads);
     }
@@ -781,14 +757,15 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
       interrupts.trimCodec();
     }
     // Table locks go first, because leaving also forgets the waits for this transaction.
-    locks.release();
+    if (locks != null) {
+      locks.release();
+    }
     leave();
     if (gate != null) {
       gate.ended();
     }
     closeSink();
     releaseView();
-    spillFiles.forEach(SpillFile::close);
     Spill spill = spilled();
     if (spill != null) {
       store.staged.finish(keptForReaders(spill), interrupts);

@@ -3,8 +3,6 @@ package dev.varve.sql.storage;
 import dev.varve.sql.txn.AdvisoryLocks;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
-import dev.varve.sql.type.Strict;
-import dev.varve.sql.type.WorkMeter;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -25,11 +23,13 @@ final class StatementAttempts {
       SqlTransaction transaction, long lastInsertId, Function<StatementContext, T> body) {
     SqlTransaction.Mark start =
         transaction.point(
-            transaction.nesting.isActive()
+            transaction.outermost() != null
                 ? Participant.Point.NESTED_STATEMENT
                 : Participant.Point.STATEMENT);
     int notices = transaction.interrupts.notices().count();
-    AdvisoryLocks.Counts sessionLocks = transaction.locks().ofSession();
+    AdvisoryLocks advisory = transaction.interrupts.advisoryLocks;
+    AdvisoryLocks.Counts sessionLocks =
+        advisory == null ? AdvisoryLocks.Counts.NONE : advisory.counts();
     List<Runnable> keptLocks = Lazy.list();
     try {
       for (int staleRuns = 0; ; ) {
@@ -37,10 +37,7 @@ final class StatementAttempts {
         StatementContext context =
             new StatementContext(transaction, transaction.currentView().retain(), lastInsertId);
         try {
-          T result =
-              WorkMeter.run(
-                  Strict.check(context.isStrict(), context::checkCancelled),
-                  () -> body.apply(context));
+          T result = context.metered(() -> body.apply(context));
           transaction.interrupts.observe(transaction.store.unsynced.lastBulk);
           context.finish();
           return result;
@@ -74,7 +71,7 @@ final class StatementAttempts {
       // The other writers may be waiting for these rows.
       transaction.rollbackTo(start);
       transaction.leaveDeputy();
-      transaction.tables.lockUsedAfter(start.statement());
+      transaction.tables().lockUsedAfter(start.statement());
     } catch (RuntimeException e) {
       context.stale = false;
       if (!recover(transaction, e, context, start)) {

@@ -2,16 +2,12 @@ package dev.varve.sql.storage;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.kv.EngineKind;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.Snapshot;
 import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Caller;
-import dev.varve.sql.catalog.Column;
-import dev.varve.sql.catalog.Distribution;
 import dev.varve.sql.catalog.Entry;
 import dev.varve.sql.catalog.Index;
-import dev.varve.sql.catalog.Namespace;
 import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
@@ -23,6 +19,7 @@ import dev.varve.sql.function.FunctionContext;
 import dev.varve.sql.function.PinAccess;
 import dev.varve.sql.function.SequenceAccess;
 import dev.varve.sql.function.SessionAccess;
+import dev.varve.sql.function.SizeAccess;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.identity.Identity;
 import dev.varve.sql.setting.Notice;
@@ -33,18 +30,15 @@ import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.MergedEntries;
-import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.TimeRanges;
-import dev.varve.sql.syntax.Name;
-import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.AdvisoryLocks;
-import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.TransactionIds;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.DomainType;
-import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Strict;
+import dev.varve.sql.type.WorkMeter;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -54,9 +48,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
-import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,21 +59,6 @@ import org.jspecify.annotations.Nullable;
 /// @threads one at a time
 public sealed class StatementContext implements FunctionContext, AutoCloseable
     permits ForkedContext {
-  /// What follows at `READ COMMITTED` when a row that was just locked is newer than the snapshot.
-  public enum OnChange {
-    /// The statement becomes [stale][#isStale].
-    RESTART,
-    /// [RowChanged] is thrown, unless the row may have moved.
-    REPORT,
-    /// Nothing, because the caller has the latest values.
-    ACCEPT
-  }
-
-  public OnChange onChange = OnChange.RESTART;
-
-  /// Whether the latest version of a changed row is being tested.
-  public boolean rechecking;
-
   /// The transactions that had ended before the snapshot.
   final TransactionIds.State ids;
 
@@ -102,9 +78,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Whether the snapshot and the statement number are those of an enclosing statement.
   private final boolean borrows;
 
-  /// The numbers of the statements that this one's routines ran, counted from its own.
-  private @Nullable BitSet nestedStatements;
-
+  private @Nullable StatementWrites writes;
   private @Nullable Variables variables;
   private @Nullable BooleanSupplier streaming;
 
@@ -116,33 +90,17 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Set when a row was changed after the snapshot. The statement then only collects its locks.
   boolean stale;
 
-  /// Whether a later change of the statement may supply a parent that is missing now.
-  private boolean hasSeveralChanges;
-
   long generatedId;
-
-  /// The last column whose sequence a caller was allowed to use, which spares later rows the check.
-  @Nullable Column numbered;
-
-  @Nullable Caller numberedBy;
-
-  /// Tests by table id and name whether the statement assigns a column. Errors may show its value.
-  BiPredicate<Integer, String> assigns = (_, _) -> false;
-
-  private @Nullable BiConsumer<Table, @Nullable Object[]> rowListener;
 
   /// The stale buckets of the roll-ups that the statement has read, by their state tables.
   private Map<Integer, TimeRanges> staleBuckets = Map.of();
 
   private final long lastInsertId;
   private List<RowCursor> cursors = Lazy.list();
-  private List<StatementWriter> writers = Lazy.list();
   private @Nullable Map<Space, DerivedIndex.Reader> readers;
   private Schema schema;
   private final boolean startsClock;
   private @Nullable Instant start;
-  private byte @Nullable [] lastKey;
-  private byte @Nullable [] lastRow;
   private long charged;
   private long scratch;
   private boolean keepOpen;
@@ -154,8 +112,8 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     this.transaction = transaction;
     statement = transaction.nextStatement();
     borrows = false;
-    outermost = transaction.nesting.outermost();
-    firstCheck = transaction.deferred.count();
+    outermost = transaction.outermost();
+    firstCheck = transaction.pendingChecks();
     this.view = view;
     this.lastInsertId = lastInsertId;
     generatedId = lastInsertId;
@@ -170,8 +128,8 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     transaction = enclosing.transaction;
     statement = enclosing.statement;
     borrows = true;
-    outermost = transaction.nesting.outermost();
-    firstCheck = transaction.deferred.count();
+    outermost = transaction.outermost();
+    firstCheck = transaction.pendingChecks();
     this.view = view;
     lastInsertId = enclosing.generatedId;
     generatedId = lastInsertId;
@@ -217,23 +175,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   @Override
   public void checkDomain(DomainType domain, @Nullable Object value) {
     transaction.interrupts.domains.check(this, domain, domain, value);
-  }
-
-  @Override
-  public EngineKind engineOf(Space space) {
-    return transaction().store().keyspace(space.engine()).options().engine();
-  }
-
-  @Override
-  public long estimateBytesOfAllShards(Space space) {
-    for (Table table : schema().catalog().distributed()) {
-      if (Distribution.of(table) != null && table.spaces().contains(space)) {
-        role().requireAllShards();
-        return estimateBytes(space)
-            + (role() == ShardRole.COORDINATOR ? shardWork().bytes(table, space) : 0);
-      }
-    }
-    return estimateBytes(space);
   }
 
   /// Waits until other shards have made the statement's changes so far.
@@ -286,7 +227,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Announces a number of inserts that are about to follow.
   public void expectInserts(int rows) {
     transaction.expectWrites(rows);
-    transaction.tables.expectsBulk |= TableRows.isBulk(tuning(), rows);
+    transaction.tables().expectsBulk |= TableRows.isBulk(tuning(), rows);
   }
 
   /// Returns whether the transaction has changed a table.
@@ -338,26 +279,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     }
   }
 
-  /// For work without a session: runs an action in a schema's database, with that schema at the end
-  /// of the search path.
-  public <T extends @Nullable Object> T runIn(Namespace home, Supplier<T> action) {
-    Interrupts session = transaction.interrupts;
-    int database = session.activity().database();
-    Settings.Mark before = settings().mark();
-    try {
-      session.enterDatabase(home.database());
-      settings()
-          .set(
-              SettingTable.SEARCH_PATH,
-              settings().get(SettingTable.SEARCH_PATH) + ", " + Names.quote(home.name()),
-              true);
-      return action.get();
-    } finally {
-      settings().rollbackTo(before);
-      session.enterDatabase(database);
-    }
-  }
-
   /// Throws if the client could not receive a row that the statement returns.
   public void checkReturned(@Nullable Object[] row) {
     if (!isNested()) {
@@ -380,19 +301,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     return outermost != null;
   }
 
-  /// Returns whether a routine of this statement ran the one with a number.
-  public boolean ran(int number) {
-    return nestedStatements != null
-        && number > statement
-        && nestedStatements.get(number - statement);
-  }
-
   /// Continues after a routine that ran statements, whose numbers its own writes must not share.
-  private void resume(boolean writes) {
+  private void resume(boolean changes) {
     int next = transaction.nextStatement();
-    if (writes) {
-      nestedStatements = nestedStatements != null ? nestedStatements : new BitSet();
-      nestedStatements.set(suspendedAt + 1 - statement, next - statement);
+    if (changes) {
+      writes().noteNested(suspendedAt + 1, next);
     }
   }
 
@@ -438,14 +351,10 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
 
   /// Continues after a routine that ran statements, which may have changed the schema.
   void resume() {
-    resume(!writers.isEmpty());
+    resume(hasWriters());
     if (transaction.changedSchema != null) {
       schema = transaction.interrupts.schema(transaction.changedSchema.catalog());
     }
-  }
-
-  boolean changes(Table table) {
-    return writers.stream().anyMatch(writer -> writer.table().id() == table.id());
   }
 
   @Override
@@ -507,7 +416,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
           .filter(Table::isPartitioned)
           .forEach(table -> transaction.noteRead(table.space(), Keys.all(table.space())));
     }
-    if (!keepOpen && !transaction.isEnded()) {
+    if (transaction.store.readBlockers.get() > 0 && !keepOpen && !transaction.isEnded()) {
       transaction.locks().awaitReadable(tables);
     }
   }
@@ -585,6 +494,12 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     transaction.interrupts.check();
   }
 
+  /// Runs work in which a long computation notices a cancellation, and values are as strict as the
+  /// session.
+  public <T> T metered(Supplier<T> work) {
+    return WorkMeter.run(Strict.check(isStrict(), this::checkCancelled), work);
+  }
+
   @Override
   public void charge(long bytes) {
     assert !closed : "charged to a closed statement";
@@ -630,98 +545,20 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     staleBuckets.put(state, buckets);
   }
 
-  /// Returns whether [#onRow] has a listener.
-  public boolean reportsRows() {
-    return rowListener != null;
-  }
-
-  /// Passes a row to the listener of [#onRow].
-  public void report(Table table, @Nullable Object[] row) {
-    if (rowListener != null) {
-      pieces().loadAll(row);
-      rowListener.accept(table, row);
-    }
-  }
-
-  /// Reports each row that the statement inserts or updates directly.
-  public void onRow(BiConsumer<Table, @Nullable Object[]> listener) {
-    rowListener = listener;
-  }
-
-  /// Sets the test, by table id and name, for the columns that the statement assigns.
-  public void assigns(BiPredicate<Integer, String> test) {
-    assigns = test;
-  }
-
-  /// Announces changes in `WITH`, so that foreign keys are checked only at the statement's end.
-  public void expectSeveralChanges() {
-    hasSeveralChanges = true;
-  }
-
-  /// Returns whether [#expectSeveralChanges] was called.
-  public boolean hasSeveralChanges() {
-    return hasSeveralChanges;
-  }
-
-  /// Makes changes that are not reported to [#onRow].
-  public void unreported(Runnable changes) {
-    BiConsumer<Table, @Nullable Object[]> listener = rowListener;
-    rowListener = null;
-    changes.run();
-    rowListener = listener;
-  }
-
   /// Returns the table's latest number of rows, which may differ from the snapshot's.
   @Override
   public long rowCount(Table table) {
-    if (table.isVirtual()) {
-      return systemRows().estimate(schema, SystemTable.of(table));
-    }
-    if (table.head() != null) {
-      return rowCount(table.alone())
-          + schema.descendants(table).stream().mapToLong(this::rowCount).sum();
-    }
-    if (table.isPartitioned()) {
-      return schema.catalog().partitions().map(table).partitions.stream()
-          .mapToLong(this::rowCount)
-          .sum();
-    }
-    WriteSet own = transaction.findWrites(table.space());
-    SpaceState state = own != null ? SpaceState.of(own) : transaction.store.find(table.space());
-    return state == null ? 100 : state.rows + (own == null ? 0 : own.rowDelta);
+    return new TableSizes(this).rows(table);
   }
 
   @Override
-  public long estimateBytes(Space space) {
-    boolean lsm = engineOf(space) == EngineKind.LSM;
-    if (lsm && space.columnar()) {
-      return view.series(space).size();
-    }
-    return (lsm ? SpaceSizes.bytes(view, space) : view.of(space).estimate(Keys.all(space)).bytes())
-        + (transaction.store.hasPieces(space) ? estimateBytes(PieceReference.spaceOf(space)) : 0);
+  public SizeAccess sizes() {
+    return new TableSizes(this);
   }
 
   /// Returns the reader of tables' rows.
   public TableReads reads() {
     return new TableReads(this);
-  }
-
-  /// Keeps a row that was read by its key for [#lastRead], if the statement writes.
-  void noteRead(byte[] key, byte[] stored) {
-    if (!writers.isEmpty()) {
-      lastKey = key;
-      lastRow = stored;
-    }
-  }
-
-  /// Returns the stored row that was just read with this key, or else null. It saves a writer that
-  /// has found the row unchanged from reading it again.
-  public byte @Nullable [] lastRead(byte[] key) {
-    return key == lastKey
-            && onChange == OnChange.REPORT
-            && tuning().allows(Shortcut.DIRECT_EXECUTION)
-        ? lastRow
-        : null;
   }
 
   /// Returns the source of the system tables' rows.
@@ -755,22 +592,6 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   /// Returns the kind of an index that is not ordered.
   public IndexKind indexKind(Index index) {
     return transaction.store.indexKind(index);
-  }
-
-  /// A derived index knows its size. An engine goes by the number of keys, and such an index has
-  /// few.
-  @Override
-  public long estimateBytes(Table table, Space space) {
-    for (Index index : table.indexes()) {
-      DerivedKind kind = derivedKind(index.kind());
-      if (index.space().equals(space)
-          && table.distribution() == null
-          && !table.isPartitioned()
-          && kind != null) {
-        return kind.storedBytes(new DerivedView(this, table, index));
-      }
-    }
-    return estimateBytesOfAllShards(space);
   }
 
   /// Returns the registered kind of this name if it is a derived one, or null.
@@ -853,34 +674,16 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
         : MergedEntries.of(stored, own, range, reverse, statement);
   }
 
-  /// Returns the statement's writer for a table, or null.
-  public @Nullable StatementWriter findWriter(Table table) {
-    for (int i = 0; i < writers.size(); i++) {
-      if (writers.get(i).table() == table) {
-        return writers.get(i);
-      }
+  /// Returns the state of the statement's changes and row locks.
+  public StatementWrites writes() {
+    if (writes == null) {
+      writes = new StatementWrites(this);
     }
-    return null;
+    return writes;
   }
 
-  /// Locks a table for changes, and adds the statement's writer for it.
-  public <W extends StatementWriter> W addWriter(
-      Table table, BiFunction<StatementContext, TableRows, W> factory) {
-    transaction.nesting.requireUnscanned(table);
-    W writer = factory.apply(this, transaction.rows(table, schema, LockMode.ROW_EXCLUSIVE));
-    writers = Lazy.add(writers, writer);
-    return writer;
-  }
-
-  /// Runs `SET CONSTRAINTS` for the constraints with these names, or for all if there are none.
-  public void setConstraints(List<Name> names, boolean defer) {
-    transaction.deferred.set(this, names, defer);
-  }
-
-  /// Suspends the checks of constraints at the end of each statement, or resumes them with this
-  /// one.
-  public void suspendChecks(boolean suspend) {
-    transaction.deferred.suspended = suspend;
+  boolean hasWriters() {
+    return writes != null && writes.hasWriters();
   }
 
   /// Runs referential actions and deferred checks, then makes the writes so far visible to reads.
@@ -893,7 +696,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   }
 
   public boolean isSettled() {
-    return !stale && writers.stream().noneMatch(StatementWriter::hasDeferred);
+    return !stale && (writes == null || !writes.hasDeferred());
   }
 
   public void settle(boolean staysOpen) {
@@ -903,17 +706,11 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (stale) {
       throw transaction.conflict();
     }
-    for (boolean more = true; more; ) {
-      more = false;
-      for (int i = 0; i < writers.size(); i++) {
-        more |= writers.get(i).runDeferred();
-      }
-    }
-    for (int i = 0; i < writers.size(); i++) {
-      writers.get(i).checkDeferred();
+    if (writes != null) {
+      writes.settle();
     }
     if (shardWork != null) {
-      shardWork.settle(writers.stream().anyMatch(StatementWriter::hasTriggers));
+      shardWork.settle(writes != null && writes.hasTriggers());
     }
     transaction.participants.settle(this, staysOpen);
   }
@@ -928,7 +725,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   public void keepReadable() {
     keepOpen = true;
     // The rows that a change returns are complete by now.
-    if (!reading && writers.isEmpty()) {
+    if (!reading && !hasWriters()) {
       reading = true;
       transaction.addReaders(1);
     }

@@ -77,7 +77,9 @@ public record TableReads(StatementContext context) {
     if (stored == null) {
       return null;
     }
-    context.noteRead(key, stored);
+    if (context.hasWriters()) {
+      context.writes().noteRead(key, stored);
+    }
     context.chargeScratch(2L * stored.length);
     stored =
         VirtualColumns.among(table, columns) ? VirtualColumns.fill(context, table, stored) : stored;

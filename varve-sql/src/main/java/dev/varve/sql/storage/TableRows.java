@@ -72,7 +72,7 @@ public final class TableRows {
 
   TableRows(SqlTransaction transaction, Table table, WriteSet writes, Schema schema) {
     this.table = table;
-    times = table.series() == null ? null : transaction.tables.changesOf(table.space());
+    times = table.series() == null ? null : transaction.tables().changesOf(table.space());
     if (times != null) {
       times.opened(table.id(), writes.space.lastRowId.get());
     }
@@ -195,9 +195,9 @@ public final class TableRows {
       appended = null;
     }
     if (appended == null
-        && (transaction.tables.expectsBulk || isBulk(transaction.store.tuning, inserts))
+        && (transaction.tables().expectsBulk || isBulk(transaction.store.tuning, inserts))
         && mayAppend()) {
-      appended = transaction.tables.appending(writes, band, timeColumn >= 0);
+      appended = transaction.tables().appending(writes, band, timeColumn >= 0);
     }
     return appended;
   }
@@ -218,7 +218,7 @@ public final class TableRows {
     if (table.space().banded()) {
       return false;
     }
-    AppendedRows rows = transaction.tables.appending(writes, 0, timeColumn >= 0);
+    AppendedRows rows = transaction.tables().appending(writes, 0, timeColumn >= 0);
     appended = rows;
     if (times != null) {
       long[] micros = columns[timeColumn].longs;
@@ -260,7 +260,7 @@ public final class TableRows {
   /// @param locksBefore the transaction's number of locks before the row's
   public void reportChange(StatementContext context, Node node, long locksBefore) {
     if (context.stale
-        || context.onChange == StatementContext.OnChange.RESTART
+        || context.writes().onChange == StatementWrites.OnChange.RESTART
         || RowVersions.mayHaveMoved(context, node.key)) {
       context.stale = true;
       return;
@@ -572,17 +572,19 @@ public final class TableRows {
       }
       @Nullable Object[] values = keys.values(context, row);
       transaction.charge(128 + Values.sizeOfAll(values));
-      transaction.deferred.add(
-          context,
-          table,
-          table,
-          index.name(),
-          index.deferral(),
-          later -> {
-            if (isRepeated(shared)) {
-              throw new Violations(later, table).duplicate(index, values, false);
-            }
-          });
+      transaction
+          .deferred()
+          .add(
+              context,
+              table,
+              table,
+              index.name(),
+              index.deferral(),
+              later -> {
+                if (isRepeated(shared)) {
+                  throw new Violations(later, table).duplicate(index, values, false);
+                }
+              });
     }
   }
 

@@ -47,7 +47,7 @@ final class TransactionCommit implements Commit, Contributor {
     if (transaction.reads != null && transaction.intent() != CommitGate.Intent.KEYS) {
       contributors.add(new ReadValidation());
     }
-    transaction.tables.addContributors(this, contributors);
+    transaction.tables().addContributors(this, contributors);
     if (!transaction.sequences.isEmpty() || own != null) {
       contributors.add(new SequenceCommit(this));
     }
@@ -56,7 +56,7 @@ final class TransactionCommit implements Commit, Contributor {
     if (schemaChange != null) {
       contributors.add(schemaChange);
     }
-    if (own != null || !transaction.tables.seriesChanges().isEmpty()) {
+    if (own != null || !transaction.tables().seriesChanges().isEmpty()) {
       contributors.add(new FeatureRecords());
     }
     transaction.participants.addContributors(contributors);
@@ -134,10 +134,10 @@ final class TransactionCommit implements Commit, Contributor {
     if (transaction.changedSchema != null
         || transaction.isLarge()
         || transaction.adoptsRuns()
-        || transaction.tables.dropsBands()
+        || transaction.tables().dropsBands()
         || !transaction.store.staged.pending.isEmpty()
         || !transaction.interrupts.zoneLags.isEmpty()
-        || !transaction.tables.seriesChanges().isEmpty()) {
+        || !transaction.tables().seriesChanges().isEmpty()) {
       return false;
     }
     for (WriteSet writes : transaction.writeSets()) {
@@ -183,7 +183,7 @@ final class TransactionCommit implements Commit, Contributor {
     if (transaction.usesReserve
         || (staged != null
             ? transaction.onlyRemoves()
-            : !transaction.tables.hasAppended()
+            : !transaction.tables().hasAppended()
                 && Removals.mayUseReserve(transaction, changes()))) {
       records.markFreesSpace();
     }
@@ -194,7 +194,7 @@ final class TransactionCommit implements Commit, Contributor {
     store.unsynced.starting(
         number,
         transaction.written(),
-        excludesSnapshots() || transaction.tables.hasAppended() || transaction.bulkWrites() > 0);
+        excludesSnapshots() || transaction.tables().hasAppended() || transaction.bulkWrites() > 0);
     store.versions.committing(transaction, number);
     if (!store.watchers.isEmpty()) {
       store.watchers.forEach(watcher -> watcher.noteWrites(transaction));

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionLocks {
   /// The numbers of locks at a savepoint.
   public record Mark(int tables, int advisory) {
-    private static final Mark NONE = new Mark(0, 0);
+    static final Mark NONE = new Mark(0, 0);
   }
 
   private final SqlTransaction transaction;
@@ -130,9 +130,6 @@ public final class TransactionLocks {
   }
 
   void awaitReadable(List<Table> tables) {
-    if (transaction.store.readBlockers.get() == 0) {
-      return;
-    }
     for (Table table : tables) {
       SpaceState state = table.isVirtual() ? null : transaction.store.find(table.space());
       if (state != null
@@ -203,11 +200,6 @@ public final class TransactionLocks {
     }
     advisory.transactionEnded(transaction.isEnded());
     return advisory;
-  }
-
-  AdvisoryLocks.Counts ofSession() {
-    AdvisoryLocks all = transaction.interrupts.advisoryLocks;
-    return all == null ? AdvisoryLocks.Counts.NONE : all.counts();
   }
 
   /// See [AdvisoryLocks#restore].

@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.Rights;
 import dev.varve.sql.catalog.RowSecurity;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableSql;
+import dev.varve.sql.storage.row.KeptFields;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
@@ -183,17 +184,18 @@ public record Violations(StatementContext context, Table table) {
         .withTable(context.schema().schemaName(table), table.name());
   }
 
-  private SqlException withRow(SqlException error, @Nullable Object[] row) {
+  private SqlException withRow(SqlException error, @Nullable Object[] partial) {
     if (hidesRows(table)) {
       return error;
     }
+    @Nullable Object[] row = KeptFields.decodeAll(table, partial);
     boolean whole = mayRead(table, List.of(WHOLE));
     List<Integer> shown =
         IntStream.range(0, table.columns().size())
             .filter(i ->
                 whole
                     || mayRead(table, List.of(i))
-                    || context.assigns.test(table.id(), table.columns().get(i).name()))
+                    || context.writes().assigns.test(table.id(), table.columns().get(i).name()))
             .boxed()
             .toList();
     if (!whole && shown.isEmpty()) {

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the stored rows of one cursor after another.
-class CursorRows implements RowSource.Rows {
+class CursorRows implements StoredSource.StoredRows {
 
   private @Nullable RowCursor cursor;
   private boolean @Nullable [] deferred;
@@ -103,6 +103,17 @@ class CursorRows implements RowSource.Rows {
       bytes += into[i].layout == SqlType.Layout.OBJECT ? Values.memoryBytes(row[i]) : 0;
     }
     return bytes;
+  }
+
+  @Override
+  public @Nullable Object @Nullable [] nextRow() {
+    while (cursor != null) {
+      if (cursor.next()) {
+        return cursor.row();
+      }
+      continueWith(this::following);
+    }
+    return null;
   }
 
   @Override

@@ -41,7 +41,7 @@ public record IndexRanges(
     Skip skip,
     boolean sorted,
     boolean placed)
-    implements RowSource {
+    implements StoredSource {
   /// The ranges are abandoned when they hold more than one in this many rows of a large table.
   private static final int INDEX_SHARE = 16;
 
@@ -84,7 +84,7 @@ public record IndexRanges(
   }
 
   @Override
-  public Rows open(Request request) {
+  public StoredRows open(Request request) {
     return new Reader(request);
   }
 

@@ -5,7 +5,6 @@ import dev.varve.sql.monitor.ScanCounts;
 import dev.varve.sql.storage.PieceReader;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.ColumnVector;
-import java.util.Arrays;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +13,7 @@ public record KeyLookup(Table table) implements RowSource {
   @Override
   public Rows open(Request request) {
     return new Rows() {
-      private boolean done = Arrays.asList(request.operands()).contains(null);
+      private boolean done;
       private IntPredicate onlyTested = PieceReader.READS_ALL;
 
       @Override
@@ -27,10 +26,7 @@ public record KeyLookup(Table table) implements RowSource {
         @Nullable Object[] row =
             done
                 ? null
-                : request
-                    .statement()
-                    .reads()
-                    .get(table, request.operands(), request.columns(), onlyTested);
+                : find(request.statement(), request.operands(), request.columns(), onlyTested);
         done = true;
         for (int i = 0; row != null && i < into.length; i++) {
           into[i].set(0, row[i]);
@@ -38,6 +34,19 @@ public record KeyLookup(Table table) implements RowSource {
         return row == null ? 0 : 1;
       }
     };
+  }
+
+  /// Returns some columns of the row, or null if there is none.
+  ///
+  /// @param onlyTested see [Rows#skipValues]
+  public @Nullable Object @Nullable [] find(
+      StatementContext statement, @Nullable Object[] key, int[] columns, IntPredicate onlyTested) {
+    for (Object part : key) {
+      if (part == null) {
+        return null;
+      }
+    }
+    return statement.reads().get(table, key, columns, onlyTested);
   }
 
   @Override

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /// All rows of a table, whether it stores rows or columns. The operands are the zone bounds, by
 /// which the column store may leave rows out.
-public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements RowSource {
+public record WholeTable(Table table, List<IndexRanges.Zone> zones) implements StoredSource {
   /// Creates a source without bounds.
   public WholeTable(Table table) {
     this(table, List.of());
   }
 
   @Override
-  public Rows open(Request request) {
+  public StoredRows open(Request request) {
     RowCursor cursor = request.statement().reads().scan(table, request.columns());
     if (!zones.isEmpty()) {
       cursor.narrow(bounds(request));

@@ -104,10 +104,14 @@ public enum Shortcut {
   BORROWED_TABLES,
   /// An update leaves the columns that it does not assign to its writer.
   KEPT_COLUMNS,
+  /// An update copies the stored fields that nothing reads, without decoding them.
+  PATCHED_ROWS,
   /// A long value is not read if the plan only tests it for null.
   NULL_TESTS,
-  /// A lookup by key, or an insert of one row, runs without operators.
-  DIRECT_EXECUTION,
+  /// A plan that reads few rows runs row by row, and its writer reuses the row of a lookup.
+  STEPS,
+  /// A session runs the program that another has planned.
+  SHARED_PROGRAMS,
   /// An expression of a routine runs without a query.
   SIMPLE_EXPRESSION
 }

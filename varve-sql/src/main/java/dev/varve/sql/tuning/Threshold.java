@@ -2,6 +2,8 @@ package dev.varve.sql.tuning;
 
 /// A size at which SQL changes to another path with the same results.
 public enum Threshold {
+  /// The rows at which steps leave their plan to the operators.
+  VECTORIZED_ROWS(256, 2),
   /// The rows of a batch that repay the setup of a loop over unboxed values.
   UNBOXED_LOOP_ROWS(16, 1),
   /// The rows of a batch from which a function runs once for each dictionary code.

@@ -56,6 +56,8 @@ enum Configuration {
           1,
           INDEX_SORT_BYTES,
           200,
+          Threshold.VECTORIZED_ROWS,
+          2,
           Threshold.SORTED_JOIN_PERCENT,
           0)),
   STAGING(Map.of(STAGED_BYTES, 1, STAGED_FILE_BYTES, 500, STAGED_STEP_KEYS, 2, BULK_WRITES, 1)),
@@ -148,8 +150,10 @@ enum Configuration {
 
   Set<Shortcut> disabled() {
     return switch (this) {
-      case NO_INDEX_SCANS -> EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.REVERSED_SEMI_JOIN);
-      // The others need shards, batches, a template, a spill or the search module, so their own
+      case NO_INDEX_SCANS ->
+          EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.REVERSED_SEMI_JOIN, Shortcut.PATCHED_ROWS);
+      // The others need shards, batches, several sessions, a template, a spill or the search
+      // module, so their own
       // tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
@@ -161,6 +165,8 @@ enum Configuration {
                   Shortcut.TAKEN_SEGMENTS,
                   Shortcut.LOCAL_BRANCHES,
                   Shortcut.SHARED_STATEMENT,
+                  Shortcut.SHARED_PROGRAMS,
+                  Shortcut.PATCHED_ROWS,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
                   Shortcut.RANKED_SCAN,

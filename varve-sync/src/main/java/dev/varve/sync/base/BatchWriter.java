@@ -58,7 +58,7 @@ final class BatchWriter {
     var _ =
         statements.run(context -> {
           // A deferred check would fail the commit, where no row can be singled out.
-          context.setConstraints(List.of(), false);
+          context.transaction().deferred().set(context, List.of(), false);
           return true;
         });
     // As within one statement, deletions make room for the other rows.

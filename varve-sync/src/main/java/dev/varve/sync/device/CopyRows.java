@@ -74,7 +74,7 @@ final class CopyRows {
     return session.runStatement(context -> {
       requireCurrent(context);
       // A deferred check would fail the commit, where no row can be singled out.
-      context.setConstraints(List.of(), false);
+      context.transaction().deferred().set(context, List.of(), false);
       return context
           .identity()
           .asOwner(

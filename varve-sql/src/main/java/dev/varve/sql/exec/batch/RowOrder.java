@@ -4,14 +4,21 @@ import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.Values;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// An order of rows.
 public final class RowOrder {
 
   /// A column by its position in the batch.
-  public record Key(int column, boolean descending, boolean nullsFirst) {}
+  public record Key(int column, boolean descending, boolean nullsFirst) {
+    /// Turns the ascending order of two values, in which nulls come last, into this key's.
+    private int directed(int order, boolean anyNull) {
+      return (anyNull ? nullsFirst : descending) ? -order : order;
+    }
+  }
 
   final Key[] keys;
 
@@ -45,7 +52,21 @@ public final class RowOrder {
       boolean anyNull = (x.hasNulls && x.nulls[i]) || (y.hasNulls && y.nulls[j]);
       int order = anyNull ? Boolean.compare(x.nulls[i], y.nulls[j]) : Vectors.compare(x, i, y, j);
       if (order != 0) {
-        return (anyNull ? key.nullsFirst : key.descending) ? -order : order;
+        return key.directed(order, anyNull);
+      }
+    }
+    return 0;
+  }
+
+  /// Compares two rows of boxed values.
+  public int compare(@Nullable Object[] a, @Nullable Object[] b) {
+    for (Key key : keys) {
+      Object x = a[key.column];
+      Object y = b[key.column];
+      int order =
+          x == null || y == null ? Boolean.compare(x == null, y == null) : Values.compare(x, y);
+      if (order != 0) {
+        return key.directed(order, x == null || y == null);
       }
     }
     return 0;

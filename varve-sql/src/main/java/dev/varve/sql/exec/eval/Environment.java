@@ -150,6 +150,27 @@ public final class Environment {
     return slots.computeIfAbsent(column, _ -> new Slot());
   }
 
+  /// Returns the slots of several columns.
+  public Slot[] slots(List<Var> columns) {
+    return columns.stream().map(this::slot).toArray(Slot[]::new);
+  }
+
+  /// Returns the values of some slots in a new array.
+  public static @Nullable Object[] read(Slot[] slots) {
+    @Nullable Object[] row = new Object[slots.length];
+    for (int i = 0; i < row.length; i++) {
+      row[i] = slots[i].value;
+    }
+    return row;
+  }
+
+  /// Puts each value of a row in a slot.
+  public static void publish(@Nullable Object[] row, Slot[] slots) {
+    for (int i = 0; i < slots.length; i++) {
+      slots[i].value = row[i];
+    }
+  }
+
   /// Counts a batch that enters the plan, and returns it unless it is empty.
   public @Nullable Batch produced(Batch batch) {
     functions().checkCancelled();

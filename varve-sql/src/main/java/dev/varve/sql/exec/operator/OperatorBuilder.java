@@ -86,6 +86,11 @@ public final class OperatorBuilder {
     return gathers;
   }
 
+  /// Returns whether the operators report to `EXPLAIN ANALYZE`.
+  public boolean measures() {
+    return measurements != null;
+  }
+
   /// Asserts that no operator built so far is open.
   public boolean isClosed() {
     return checks == null || checks.isClosed();
@@ -131,7 +136,7 @@ public final class OperatorBuilder {
   }
 
   /// Compiles the operands of a scan.
-  Evaluator[] operands(Access access) {
+  public Evaluator[] operands(Access access) {
     Evaluator[] operands = constants(access.operands());
     for (int i = 0; i < operands.length; i++) {
       operands[i] = access.isHint(i) ? operands[i].orNull() : operands[i];
@@ -549,8 +554,7 @@ public final class OperatorBuilder {
         limit.input() instanceof Rel.Sort sort
             ? measured(sort, sort(sort, needed, true))
             : build(limit.input(), needed);
-    Evaluator[] counts = constants(List.of(limit.count(), limit.offset()));
-    return new Node(new Pipes.Limit(input.operator, counts[0], counts[1]), input.layout);
+    return new Node(new Pipes.Limit(input.operator, RowLimit.of(limit, this)), input.layout);
   }
 
   private Node window(Rel.Window window, Set<Var> needed) {

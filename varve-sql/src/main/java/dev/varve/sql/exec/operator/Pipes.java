@@ -9,7 +9,6 @@ import dev.varve.sql.exec.eval.Environment;
 import dev.varve.sql.exec.eval.Evaluator;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlException;
-import dev.varve.sql.type.SqlState;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -211,31 +210,21 @@ final class Pipes {
 
   /// `LIMIT` and `OFFSET`.
   static final class Limit extends Operator.Pipe {
-    private final Evaluator count;
-    private final Evaluator offset;
+    private final RowLimit limit;
     private final Batch out;
     private long toSkip;
     private long remaining;
 
-    Limit(Operator input, Evaluator count, Evaluator offset) {
+    Limit(Operator input, RowLimit limit) {
       super(input, input.types);
-      this.count = count;
-      this.offset = offset;
+      this.limit = limit;
       out = new Batch(types);
     }
 
     @Override
     public void open(long expectedRows) {
-      remaining = count.value() instanceof Long rows ? rows : ALL_ROWS;
-      toSkip = offset.value() instanceof Long rows ? rows : 0;
-      if (remaining < 0) {
-        throw new SqlException(
-            SqlState.INVALID_ROW_COUNT_IN_LIMIT_CLAUSE, "LIMIT must not be negative");
-      }
-      if (toSkip < 0) {
-        throw new SqlException(
-            SqlState.INVALID_ROW_COUNT_IN_RESULT_OFFSET_CLAUSE, "OFFSET must not be negative");
-      }
+      remaining = limit.count();
+      toSkip = limit.offset();
       if (remaining > 0) {
         input.open(remaining + Math.min(toSkip, ALL_ROWS - remaining));
       }

@@ -90,11 +90,11 @@ public final class RowRecheck {
   /// Updates the computed columns, and returns whether the row still belongs to the result.
   public boolean holds() {
     secondRow = null;
-    environment.statement().rechecking = true;
+    environment.statement().writes().rechecking = true;
     try {
       return holds(recheck.plan()) && !environment.statement().isStale();
     } finally {
-      environment.statement().rechecking = false;
+      environment.statement().writes().rechecking = false;
       changed.clear();
       deleted.clear();
     }

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the outer joins that cannot change a result, as views with optional lookups often have.
 @NullMarked
-final class UnreadJoins {
+public final class UnreadJoins {
   private UnreadJoins() {}
 
   /// Returns the input of a join that alone yields the same needed columns, or null.
-  static @Nullable Rel replacement(Rel rel, Set<Var> needed) {
+  public static @Nullable Rel replacement(Rel rel, Set<Var> needed) {
     Rel kept =
         switch (rel) {
           case Rel.LoopJoin r
@@ -47,12 +47,11 @@ final class UnreadJoins {
       case Rel.Scan r ->
           r.access() instanceof Access.Lookup
               || r.table().accessPaths().stream()
-                  .anyMatch(
-                      index ->
-                          index.isKey()
-                              && index.columns().stream()
-                                  .map(r.columns()::get)
-                                  .allMatch(keys::contains));
+                  .anyMatch(index ->
+                      index.isKey()
+                          && index.columns().stream()
+                              .map(r.columns()::get)
+                              .allMatch(keys::contains));
       default -> false;
     };
   }

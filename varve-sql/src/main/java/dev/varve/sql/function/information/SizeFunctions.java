@@ -75,7 +75,7 @@ final class SizeFunctions {
         index != null
             ? Stream.of(index.space()).filter(space -> own && !space.equals(table.space()))
             : table.spaces().stream().filter(s -> s.equals(table.space()) ? own : indexes);
-    return spaces.mapToLong(space -> a.context().estimateBytes(table, space)).sum();
+    return spaces.mapToLong(space -> a.context().sizes().bytesOfAllShards(table, space)).sum();
   }
 
   /// Only the main fork has contents.
@@ -104,7 +104,7 @@ final class SizeFunctions {
                 || a.get(0).equals(Oids.of(each)))
         .flatMap(each -> new Schema(all.catalog(), all.path().in(each.id())).entries().stream())
         .flatMap(entry -> entry.definition().spaces().stream())
-        .mapToLong(a.context()::estimateBytesOfAllShards)
+        .mapToLong(a.context().sizes()::bytesOfAllShards)
         .sum();
   }
 

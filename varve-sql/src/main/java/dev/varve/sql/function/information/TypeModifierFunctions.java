@@ -78,7 +78,7 @@ final class TypeModifierFunctions {
           Table found = a.context().schema().findTable(Oids.id(a.integer(0)));
           return found == null
               ? null
-              : a.context().engineOf(found.space()).name().toLowerCase(Locale.ROOT);
+              : a.context().sizes().engineOf(found.space()).name().toLowerCase(Locale.ROOT);
         },
         STABLE);
   }

@@ -134,6 +134,7 @@ public final class Binder {
   @Nullable StatementContext statement;
 
   boolean readsFiles;
+  boolean bindsLate;
 
   private final Schema schema;
   private final List<SqlType> parameterTypes;
@@ -245,6 +246,11 @@ public final class Binder {
   /// Returns whether the plan depends on files, and so must not be reused.
   public boolean readsFiles() {
     return readsFiles;
+  }
+
+  /// Returns whether the plan has a long list, whose elements this binder binds as they are read.
+  public boolean bindsLate() {
+    return bindsLate;
   }
 
   /// Returns the procedure of a `CALL`, or null.

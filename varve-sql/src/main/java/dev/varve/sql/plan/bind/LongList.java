@@ -24,6 +24,7 @@ final class LongList {
   /// @param row binds one row, and throws unless it is as long as the first
   LongList(Binder binder, int size, IntFunction<List<Scalar>> row) {
     this.binder = binder;
+    binder.bindsLate = true;
     this.size = size;
     this.row = row;
     for (List<Scalar> values : rows()) {

@@ -14,6 +14,7 @@ import dev.varve.sql.shard.ShardMessage;
 import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWrites;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
 import java.nio.ByteBuffer;
@@ -139,7 +140,7 @@ public final class RemoteRows {
     }
     if (out.filling == null) {
       out.filling = request(context, true);
-      if (context.hasSeveralChanges()) {
+      if (context.writes().hasSeveralChanges()) {
         out.filling.number(RowOperation.EXPECT_PARENTS.code).number(0);
       }
     }
@@ -251,9 +252,9 @@ public final class RemoteRows {
 
   private MessageReader askToLock(
       Table table, byte[] key, RowOperation operation, Consumer<MessageWriter> operands) {
-    boolean rechecks = context.onChange != StatementContext.OnChange.RESTART;
+    boolean rechecks = context.writes().onChange != StatementWrites.OnChange.RESTART;
     if (rechecks) {
-      add(shardOf(key), RowOperation.ON_CHANGE, table.id()).choice(context.onChange);
+      add(shardOf(key), RowOperation.ON_CHANGE, table.id()).choice(context.writes().onChange);
     }
     operands.accept(add(key, operation, table));
     MessageReader reply = ask(shardOf(key));

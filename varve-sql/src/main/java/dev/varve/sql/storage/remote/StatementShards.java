@@ -128,7 +128,7 @@ public abstract sealed class StatementShards implements ShardAccess
         .step(ShardMessage.CALL)
         .number(number)
         .number(++branches.position)
-        .flag(context.hasSeveralChanges())
+        .flag(context.writes().hasSeveralChanges())
         .flag(last)
         .bytes(request);
     live.set(shard, !last);

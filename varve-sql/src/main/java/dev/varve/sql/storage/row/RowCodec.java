@@ -127,6 +127,9 @@ public final class RowCodec {
   public byte[] encode(Table table, @Nullable Object[] row, boolean withVirtual) {
     start();
     int slot = 0;
+    // The position and the slot of the next field in the row of any kept fields.
+    int oldAt = 0;
+    int oldSlot = 0;
     for (int i = 0; i < row.length; i++) {
       Column column = table.columns().get(i);
       reserve(column.slot() - slot + 1 + Long.BYTES);
@@ -136,6 +139,12 @@ public final class RowCodec {
       Object value = row[i];
       if (value == null || (column.isVirtual() && !withVirtual)) {
         buffer[size++] = 0;
+      } else if (value instanceof KeptFields kept) {
+        oldAt = oldAt == 0 ? firstField(kept.stored, 0) : oldAt;
+        for (; oldSlot < column.slot(); oldSlot++) {
+          oldAt = skip(kept.stored, oldAt);
+        }
+        putBytes(kept.stored, payload(kept.stored, oldAt), skip(kept.stored, oldAt), column);
       } else if (value instanceof Double d) {
         putBits(Double.doubleToLongBits(d), Long.BYTES);
       } else if (column.type().layout() == SqlType.Layout.LONG) {

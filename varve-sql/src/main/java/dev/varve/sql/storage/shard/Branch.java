@@ -507,7 +507,7 @@ final class Branch {
       Counterpart counterpart = enter(number, position);
       StatementContext context = counterpart.context;
       if (severalChanges) {
-        context.expectSeveralChanges();
+        context.writes().expectSeveralChanges();
       }
       if (counterpart.handler == null) {
         counterpart.handler = host.store.newHandler(context);

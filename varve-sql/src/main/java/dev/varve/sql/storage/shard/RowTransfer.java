@@ -65,7 +65,7 @@ final class RowTransfer {
   SlotSizes count(Table table, BitSet slots) {
     int column = requireNonNull(Distribution.of(table)).column();
     long rowBytes =
-        context.estimateBytes(table.space())
+        context.sizes().bytes(table.space())
             / Math.max(1, context.transaction().state(table.space()).rows);
     SlotSizes sizes = new SlotSizes();
     Index index = slotIndex(table, column);

@@ -15,6 +15,7 @@ import dev.varve.sql.storage.RowChanged;
 import dev.varve.sql.storage.RowCursor;
 import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWrites;
 import dev.varve.sql.storage.remote.PlacedRows;
 import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.remote.RowOperation;
@@ -78,7 +79,7 @@ public final class ShardRows {
         case SEAL_EARLY -> context.transaction().sealing().sealEarly();
         case VERIFY -> ShardVerifier.answer(context, in, out);
         case SETTLE -> context.advance();
-        case EXPECT_PARENTS -> context.expectSeveralChanges();
+        case EXPECT_PARENTS -> context.writes().expectSeveralChanges();
         case SET_ENTRIES ->
             ShardSchema.apply(context, in, old -> replaced.put(old.space().id(), old));
         default -> run(operation, context.schema().table(table), in, out);
@@ -132,7 +133,7 @@ public final class ShardRows {
                 .lock(key));
       }
       case SCAN -> scan(replaced.getOrDefault(in.integer(), table), table);
-      case SIZE -> out.number(context.estimateBytes(table.spaces().get(in.integer())));
+      case SIZE -> out.number(context.sizes().bytes(table.spaces().get(in.integer())));
       case FIND -> out.value(new PlacedRows(context, table, 0L).find(in.values()));
       case GET -> out.values(new PlacedRows(context, table, 0L).get(in.bytes()));
       case OPEN_TIMES ->
@@ -155,7 +156,7 @@ public final class ShardRows {
 
   /// Runs the next operation, which locks a row. Writes its result, or else the changed row.
   private void lockAndReport(Table table, MessageReader in, MessageWriter out) {
-    context.onChange = in.choice(StatementContext.OnChange.class);
+    context.writes().onChange = in.choice(StatementWrites.OnChange.class);
     try {
       MessageWriter result = new MessageWriter();
       run(RowOperation.of(in.integer()), context.schema().table(in.integer()), in, result);
@@ -167,7 +168,7 @@ public final class ShardRows {
         out.values(row);
       }
     } finally {
-      context.onChange = StatementContext.OnChange.RESTART;
+      context.writes().onChange = StatementWrites.OnChange.RESTART;
     }
   }
 

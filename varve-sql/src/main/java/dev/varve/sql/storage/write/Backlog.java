@@ -1,6 +1,7 @@
 package dev.varve.sql.storage.write;
 
 import dev.varve.kv.SpillFile;
+import dev.varve.sql.storage.SessionResources;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ValueCodec;
@@ -77,7 +78,7 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
   /// Moves the items to the spill file.
   void store() {
     if (file == null) {
-      file = transaction.openSpillFile();
+      file = SessionResources.of(transaction).openSpillFile();
     }
     try {
       DataOutputStream out = new DataOutputStream(file.output());
@@ -160,7 +161,7 @@ final class Backlog<T extends Backlog.Item> implements AutoCloseable {
     release();
     stored = 0;
     if (file != null) {
-      transaction.closeSpillFile(file);
+      SessionResources.of(transaction).closeSpillFile(file);
       file = null;
     }
   }

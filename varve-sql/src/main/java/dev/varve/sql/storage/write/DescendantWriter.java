@@ -74,7 +74,7 @@ final class DescendantWriter {
     }
     System.arraycopy(shared(own), 0, row, 0, row.length);
     collect(Event.UPDATE, old, row);
-    context.report(parent.table, row);
+    context.writes().report(parent.table, row);
     return true;
   }
 

@@ -126,10 +126,14 @@ final class ForeignKeys {
   /// Those to the table come first, then those to each table above it.
   private final List<Reference> references;
 
-  ForeignKeys(StatementContext context, TableRows rows) {
+  private ForeignKeys(StatementContext context, TableRows rows) {
+    this(context, rows, context.schema().referencesToRows(rows.table));
+  }
+
+  ForeignKeys(StatementContext context, TableRows rows, List<Reference> references) {
     this.context = context;
     this.rows = rows;
-    references = context.schema().referencesToRows(rows.table);
+    this.references = references;
   }
 
   /// The coordinator enforces the keys of a reference table, and sends the shards its actions.
@@ -183,7 +187,7 @@ final class ForeignKeys {
             && parent != rows.table
             && (parent.bound() == null || rows.table.bound() == null)
             && node.version() == null
-            && !context.hasSeveralChanges()
+            && !context.writes().hasSeveralChanges()
             && !key.deferral().deferrable()) {
           throw new Violations(context, rows.table).noParent(key, row);
         }

@@ -311,7 +311,7 @@ final class PartitionWriter {
       triggers.changed(event, old, row);
     }
     if (row != null) {
-      context.report(table, row);
+      context.writes().report(table, row);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.varve.sql.shard.ShardRole;
 import dev.varve.sql.storage.RowVersions;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
+import dev.varve.sql.storage.StatementWrites;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.row.Keys;
@@ -90,14 +91,14 @@ public final class RowLocks {
     if (node == null
         || (changed
             && policy == Policy.SKIP_LOCKED
-            && (context.onChange != StatementContext.OnChange.REPORT
+            && (context.writes().onChange != StatementWrites.OnChange.REPORT
                 || RowVersions.mayHaveMoved(context, key)))
         || !lockReferencedKeys(node)
         || !lockCopies(key)) {
       transaction.unlockAfter(before);
       return false;
     }
-    if (changed && context.onChange != StatementContext.OnChange.ACCEPT) {
+    if (changed && context.writes().onChange != StatementWrites.OnChange.ACCEPT) {
       rows.reportChange(context, node, before);
     }
     return true;

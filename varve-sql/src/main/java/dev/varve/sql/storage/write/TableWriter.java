@@ -16,17 +16,20 @@ import dev.varve.sql.storage.RowRules;
 import dev.varve.sql.storage.RowVersions;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.StatementWriter;
+import dev.varve.sql.storage.StatementWrites;
 import dev.varve.sql.storage.TableRows;
 import dev.varve.sql.storage.UnreadValue;
 import dev.varve.sql.storage.changes.ChangeRecorder;
 import dev.varve.sql.storage.remote.RemoteRows;
 import dev.varve.sql.storage.remote.RowConflict;
 import dev.varve.sql.storage.remote.RowOperation;
+import dev.varve.sql.storage.row.KeptFields;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.syntax.Locking;
 import dev.varve.sql.syntax.RoutineCommand.Event;
 import dev.varve.sql.syntax.RoutineCommand.Timing;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
@@ -81,22 +84,33 @@ public final class TableWriter implements StatementWriter {
 
   /// Returns a statement's writer for a table.
   public static TableWriter of(StatementContext context, Table table) {
-    return context.findWriter(table.alone()) instanceof TableWriter known
+    return context.writes().findWriter(table.alone()) instanceof TableWriter known
         ? known
-        : context.addWriter(table.alone(), TableWriter::new);
+        : of(context, WriteTarget.of(context.schema(), table));
   }
 
-  private TableWriter(StatementContext context, TableRows rows) {
+  /// Like [#of(StatementContext, Table)], for a target of the statement's catalog.
+  public static TableWriter of(StatementContext context, WriteTarget target) {
+    return context.writes().findWriter(target.table()) instanceof TableWriter known
+        ? known
+        : context
+            .writes()
+            .addWriter(target.table(), rows -> new TableWriter(context, rows, target));
+  }
+
+  private TableWriter(StatementContext context, TableRows rows, WriteTarget target) {
     this.context = context;
     this.rows = rows;
     table = rows.table;
-    boolean related =
-        !table.foreignKeys().isEmpty() || !context.schema().referencesToRows(table).isEmpty();
-    foreignKeys = related && enforcesKeys() ? new ForeignKeys(context, rows) : null;
+    // In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
+    foreignKeys =
+        target.enforcesKeys() && !Triggers.isReplica(context)
+            ? new ForeignKeys(context, rows, target.references())
+            : null;
     triggers =
         table.isPartitioned()
             ? Triggers.ofPartitioned(context, table.id())
-            : Triggers.of(context, table.id());
+            : Triggers.of(context, table.id(), target.triggers());
     partitions =
         table.isPartitioned() ? new PartitionWriter(context, rows, requireNonNull(triggers)) : null;
     remote = RemoteRows.of(context, table);
@@ -104,12 +118,6 @@ public final class TableWriter implements StatementWriter {
     TimeSeries series = table.series();
     duplicates =
         series != null && series.deduplicates() ? new Duplicates(context, rows, series) : null;
-  }
-
-  /// In PostgreSQL triggers enforce foreign keys, so what turns all triggers off does that too.
-  private boolean enforcesKeys() {
-    return !Triggers.isReplica(context)
-        && !context.schema().entry(table.id()).flags().contains(Entry.Flag.FOREIGN_KEYS_DISABLED);
   }
 
   @Override
@@ -423,12 +431,39 @@ public final class TableWriter implements StatementWriter {
     return partitions != null ? partitions.update(key, row, guard) : update(key, row, guard, null);
   }
 
+  /// Like [#update(byte[], Object[], Consumer)]. Afterwards, the columns that the assignment
+  /// neither assigns nor reads may hold [KeptFields].
+  public boolean assign(byte[] key, @Nullable Object[] row, Assignment assignment) {
+    boolean[] needed = needsWholeRows() ? null : assignment.needed(rows.rules);
+    return needed != null && context.tuning().allows(Shortcut.PATCHED_ROWS)
+        ? update(key, row, assignment.guard, null, needed)
+        : update(key, row, assignment.guard);
+  }
+
+  private boolean needsWholeRows() {
+    return triggers != null
+        || recorder != null
+        || descendants != null
+        || rows.watcher != null
+        || context.writes().reportsRows();
+  }
+
   /// @param scope the table within which the row may move to another partition
   boolean update(
       byte[] key,
       @Nullable Object[] row,
       @Nullable Consumer<@Nullable Object[]> guard,
       @Nullable PartitionWriter scope) {
+    return update(key, row, guard, scope, null);
+  }
+
+  /// @param needed the columns of the old row to decode, or null for all
+  private boolean update(
+      byte[] key,
+      @Nullable Object[] row,
+      @Nullable Consumer<@Nullable Object[]> guard,
+      @Nullable PartitionWriter scope,
+      boolean @Nullable [] needed) {
     if (RemoteRows.isRemote(key)) {
       return changeRemote(key, row, guard);
     }
@@ -436,8 +471,12 @@ public final class TableWriter implements StatementWriter {
     if (node == null) {
       return false;
     }
-    byte[] stored = context.lastRead(key);
-    Object[] old = stored != null ? decode(node, stored) : requireNonNull(read(node));
+    byte[] stored = context.writes().lastRead(key);
+    stored = stored != null ? stored : requireNonNull(rows.writes.latest(node));
+    Object[] old =
+        needed == null || RowCodec.hasReferences(stored)
+            ? decode(node, stored)
+            : KeptFields.decode(table, stored, needed);
     for (int i = 0; i < row.length; i++) {
       row[i] = row[i] == KEPT ? old[i] : row[i];
     }
@@ -525,7 +564,7 @@ public final class TableWriter implements StatementWriter {
     Node node = rows.lock(context, rows.writes, key, locks);
     if (!context.isStale()
         && !context.transaction().hasFixedSnapshot()
-        && context.onChange != StatementContext.OnChange.ACCEPT
+        && context.writes().onChange != StatementWrites.OnChange.ACCEPT
         && RowVersions.isChanged(context, node)) {
       rows.reportChange(context, node, before);
     }
@@ -538,7 +577,7 @@ public final class TableWriter implements StatementWriter {
 
   public void requireUnchangedByRoutines(Node node) {
     WriteSet.Version version = node.version();
-    if (version != null && context.ran(version.statement())) {
+    if (version != null && context.writes().ran(version.statement())) {
       throw changedByRoutine();
     }
   }
@@ -554,7 +593,7 @@ public final class TableWriter implements StatementWriter {
   /// The statement's own table reports the rows that it passes to a partition.
   private void report(@Nullable Object[] row) {
     if (!routed) {
-      context.report(table, row);
+      context.writes().report(table, row);
     }
   }
 

@@ -42,7 +42,10 @@ public final class Triggers {
 
   /// Returns null if no trigger of the relation can fire.
   public static @Nullable Triggers of(StatementContext context, int relation) {
-    List<Trigger> all = context.schema().catalog().triggers(relation);
+    return of(context, relation, context.schema().catalog().triggers(relation));
+  }
+
+  static @Nullable Triggers of(StatementContext context, int relation, List<Trigger> all) {
     if (all.isEmpty() || !context.routines().firesTriggers()) {
       return null;
     }
@@ -117,10 +120,9 @@ public final class Triggers {
               event,
               select(Timing.AFTER, event, false),
               enabled.stream()
-                  .anyMatch(
-                      t ->
-                          t.events().contains(event)
-                              && (t.oldTable() != null || t.newTable() != null)));
+                  .anyMatch(t ->
+                      t.events().contains(event)
+                          && (t.oldTable() != null || t.newTable() != null)));
     }
     begun.put(event, group);
   }
@@ -146,11 +148,10 @@ public final class Triggers {
             .rules
             .isGeneratedFrom(generated, assignedPositions)
         || context.schema().catalog().triggers(relation).stream()
-            .anyMatch(
-                each ->
-                    each.forEachRow()
-                        && each.timing() == Timing.BEFORE
-                        && each.events().contains(Event.UPDATE));
+            .anyMatch(each ->
+                each.forEachRow()
+                    && each.timing() == Timing.BEFORE
+                    && each.events().contains(Event.UPDATE));
   }
 
   /// Fires the triggers `FOR EACH STATEMENT` at once.

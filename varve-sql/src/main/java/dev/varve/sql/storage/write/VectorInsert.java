@@ -85,7 +85,7 @@ public final class VectorInsert {
         || (!table.space().columnar() && table.series() != null)
         || !table.checks().isEmpty()
         || !table.foreignKeys().isEmpty()
-        || context.reportsRows()) {
+        || context.writes().reportsRows()) {
       return null;
     }
     int[] sources = new int[table.columns().size()];
