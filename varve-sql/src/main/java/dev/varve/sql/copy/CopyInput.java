@@ -139,7 +139,7 @@ public final class CopyInput implements AutoCloseable {
     }
   }
 
-  /// Other sessions must not wait for this one's memory while it waits for its client.
+  /// While it waits for its client, others wait for its memory only if that is scarce.
   private int receive(byte[] into, int offset, int length) {
     Interrupts waiter = requireNonNull(session);
     waiter.check();

@@ -28,6 +28,7 @@ public final class SqlMemory {
 
   private static final long STEP_BYTES = 64 << 10;
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
   private static final long POLL_MILLIS = 10;
 
   private final Store store;
@@ -39,6 +40,9 @@ public final class SqlMemory {
   private final Set<Account> holders = new HashSet<>();
   private long total;
   private long cachedTotal;
+
+  /// When an account last released all its memory.
+  private long lastFinishNanos = System.nanoTime();
 
   /// Creates the memory of the databases within a store's budget.
   public SqlMemory(Store store) {
@@ -197,9 +201,7 @@ public final class SqlMemory {
         throw refusal(needed, "the limit is " + size(limit));
       }
       synchronized (SqlMemory.this) {
-        while (total + bytes > budget / 2
-            && waitNanos < WAIT_NANOS
-            && isRunningWithMoreThan(total + bytes > limit ? 0 : reserved)) {
+        while (mustYield(bytes)) {
           pause();
         }
         if (total + bytes > limit) {
@@ -217,14 +219,31 @@ public final class SqlMemory {
       }
     }
 
-    /// Returns whether another such session can be expected to release its memory soon.
-    private boolean isRunningWithMoreThan(long bytes) {
-      return holders.stream()
-          .anyMatch(other ->
-              other != this
-                  && other.reserved > bytes
-                  && !other.waiting
-                  && other.session.isWorking());
+    /// Returns whether a charge should wait for another session, which can be expected to release
+    /// its memory soon. The last eighth of the limit is what lets the largest statement finish. A
+    /// charge that reaches it also waits for loads whose clients are slow, and waits longer while
+    /// statements are finishing.
+    private boolean mustYield(long bytes) {
+      long wanted = total + bytes;
+      boolean scarce = wanted > limit - limit / 8;
+      boolean patient =
+          waitNanos < WAIT_NANOS
+              || (scarce
+                  && waitNanos < WAIT_NANOS_MAX
+                  && System.nanoTime() - lastFinishNanos < WAIT_NANOS / 2);
+      long least = wanted > limit ? 0 : reserved;
+      return wanted > budget / 2
+          && patient
+          && holders.stream()
+              .anyMatch(other ->
+                  other != this
+                      && other.reserved > least
+                      && !other.waiting
+                      && (other.session.isWorking() || (scarce && other.isLoading())));
+    }
+
+    private boolean isLoading() {
+      return session.activity().copy() != null;
     }
 
     private void pause() {
@@ -248,6 +267,7 @@ public final class SqlMemory {
         assert reserved >= 0 && total >= reserved : reserved + " reserved of " + total;
         if (reserved == 0) {
           holders.remove(this);
+          lastFinishNanos = System.nanoTime();
         }
       }
       releaseSurplus();

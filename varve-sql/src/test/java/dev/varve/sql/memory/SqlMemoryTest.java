@@ -9,6 +9,7 @@ import dev.varve.kv.MemoryReservation;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.storage.Interrupts;
+import dev.varve.sql.txn.CopyProgress;
 import dev.varve.sql.type.SqlException;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
@@ -48,6 +49,26 @@ final class SqlMemoryTest {
     sort.close();
     charge.get();
     assertEquals(7 * MIB, account.used());
+  }
+
+  @Test
+  void the_last_of_the_limit_is_left_to_a_load_that_waits_for_its_client() throws Exception {
+    sort.close();
+    Interrupts loading = new Interrupts();
+    loading.activity().copy(new CopyProgress(true, 1));
+    SqlMemory.Account load = memory.open(loading);
+    load.charge(5 * MIB);
+    SqlMemory.Account late = memory.open(new Interrupts());
+    FutureTask<Void> charge = new FutureTask<>(() -> late.charge(MIB / 2), null);
+    Thread thread = Thread.ofPlatform().start(charge);
+    while (!charge.isDone() && thread.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
+    load.charge(MIB);
+    assertEquals(0, late.used());
+    load.charge(-6 * MIB);
+    charge.get();
+    assertEquals(MIB / 2, late.used());
   }
 
   @Test
