@@ -1,9 +1,13 @@
 package dev.varve.cli.input;
 
+import java.util.regex.Pattern;
+
 /// The apostrophe that keeps a spreadsheet from running a CSV field as a formula. Text that already
 /// looks guarded gets another apostrophe, so removing one always restores the text.
 public final class FormulaGuard {
-  private static final String TRIGGERS = "=+-@\t\r";
+  /// The workbench's `download.js` has the same rule. The class of spaces is JavaScript's `\s`.
+  private static final Pattern NEEDS_GUARD =
+      Pattern.compile("'*+(?:[\\t\\r\\n]|[\\s\\p{Z}\\uFEFF]*+[=+\\-@＝＋－＠])");
 
   private FormulaGuard() {}
 
@@ -17,10 +21,8 @@ public final class FormulaGuard {
   }
 
   private static boolean needsGuard(String text) {
-    int start = 0;
-    while (start < text.length() && text.charAt(start) == '\'') {
-      start++;
-    }
-    return start < text.length() && TRIGGERS.indexOf(text.charAt(start)) >= 0;
+    return !text.isEmpty()
+        && !Character.isLetterOrDigit(text.charAt(0))
+        && NEEDS_GUARD.matcher(text).lookingAt();
   }
 }

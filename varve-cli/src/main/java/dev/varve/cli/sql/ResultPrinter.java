@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Prints rows as they arrive.
@@ -43,6 +44,7 @@ public final class ResultPrinter {
   private final List<ResultColumn> columns;
   private final TypeContext formats;
   private long count;
+  private long guarded;
 
   ResultPrinter(Console console, SqlResult result, TypeContext formats) {
     this.formats = formats;
@@ -52,7 +54,10 @@ public final class ResultPrinter {
   }
 
   /// Writes rows as `sql --csv` prints them, and returns their number.
-  public static long writeCsv(SqlResult result, TypeContext formats, OutputStream out)
+  ///
+  /// @param guardedCells is given the number of cells that got an apostrophe
+  public static long writeCsv(
+      SqlResult result, TypeContext formats, OutputStream out, LongConsumer guardedCells)
       throws IOException {
     Streams streams =
         new Streams(
@@ -65,10 +70,12 @@ public final class ResultPrinter {
             Streams.WIDTH,
             Map.of());
     Console file = new Console(streams, new Interruption());
-    long rows = new ResultPrinter(file, result, formats).print(Format.CSV, Streams.WIDTH);
+    ResultPrinter printer = new ResultPrinter(file, result, formats);
+    long rows = printer.print(Format.CSV, Streams.WIDTH);
     if (rows < 0) {
       throw Objects.requireNonNullElse(file.outputFailure(), new IOException("Broken pipe"));
     }
+    guardedCells.accept(printer.guarded);
     return rows;
   }
 
@@ -210,6 +217,7 @@ public final class ResultPrinter {
 
   private String field(String value, boolean isText, boolean guard) {
     String text = guard && isText ? FormulaGuard.add(value) : value;
+    guarded += text.length() - value.length();
     if (guard && console.streams().outIsTerminal()) {
       text = Escapes.printable(text);
     }

@@ -136,7 +136,18 @@ final class ExportCommand implements Callable<Integer> {
             root,
             store,
             ResultFile.allRowsOf(table),
-            (_, session, rows, out, _) -> ResultPrinter.writeCsv(rows, session.settings(), out));
+            (_, session, rows, out, _) ->
+                ResultPrinter.writeCsv(rows, session.settings(), out, this::noteGuards));
+  }
+
+  private void noteGuards(long cells) {
+    if (cells > 0) {
+      root.console()
+          .note(
+              Amounts.count(cells, "cell")
+                  + " got a leading apostrophe, so that a spreadsheet runs no formula; load removes"
+                  + " it. For the exact text, use Parquet or: sql --csv --raw");
+    }
   }
 
   /// What an export holds, for people.

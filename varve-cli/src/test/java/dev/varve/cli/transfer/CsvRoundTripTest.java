@@ -5,12 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.cli.Loads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The output of `sql --csv` loads back as it was.
 final class CsvRoundTripTest {
@@ -104,5 +108,19 @@ final class CsvRoundTripTest {
     assertEquals(db.sql("SELECT * FROM source"), db.rows());
     db.run(export(), "load", "-", "--format=csv", "-kk");
     expect(0, "{\"a\":\"+1 2\",\"b\":\"'=x\"}", db.run("get", "-kk", "+1 2"));
+  }
+
+  @Test
+  void export_counts_its_guards_and_load_removes_exactly_those(@TempDir Path directory)
+      throws IOException {
+    db.sql(
+        """
+        CREATE TABLE source (a text, b text);
+        INSERT INTO source VALUES (' =1', $$' ＋1$$), (E'\\nx', E'\\u00a0@a'), ($$'tis$$, ' x')
+        """);
+    Path file = directory.resolve("source.csv");
+    expect(0, "4 cells got a leading apostrophe", db.run("export", "" + file, "--table=source"));
+    expect(0, "loaded 3 rows", db.load("csv", Files.readAllBytes(file)));
+    assertEquals(db.sql("SELECT * FROM source"), db.rows());
   }
 }
