@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
 
 /// The requests of the workbench for statistics and Redis commands.
 final class AdminApi {
@@ -50,6 +52,9 @@ final class AdminApi {
   }
 
   /// Runs `{"db": 0, "lines": ["GET key"]}` in a new session and returns an array of replies.
+  ///
+  /// The array `expected` may have the replies of the first lines. The first that differs is the
+  /// last to run.
   static Response commands(Peer peer, Request request) {
     JsonNode body = request.json();
     int db = body.path("db").asInt();
@@ -68,7 +73,18 @@ final class AdminApi {
           if (db != 0) {
             Peer.require(run.apply(Args.of("SELECT", "" + db)), 400);
           }
-          return Response.json(commands.stream().map(run).map(new ReplyJson()::convert).toList());
+          JsonNode expected = body.path("expected");
+          ReplyJson json = new ReplyJson();
+          ArrayNode replies = JsonMapper.shared().createArrayNode();
+          for (Args command : commands) {
+            JsonNode wanted = expected.get(replies.size());
+            JsonNode reply = JsonMapper.shared().valueToTree(json.convert(run.apply(command)));
+            replies.add(reply);
+            if (wanted != null && !wanted.equals(reply)) {
+              break;
+            }
+          }
+          return Response.json(replies);
         });
   }
 }

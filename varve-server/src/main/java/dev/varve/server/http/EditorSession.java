@@ -183,6 +183,7 @@ final class EditorSession implements Leases.Resource {
           failure == null ? null : describe(failure),
           inTransaction,
           sql.database(),
+          sql.settings().show("timezone"),
           millisSince(began));
     }
   }

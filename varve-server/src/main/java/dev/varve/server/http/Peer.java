@@ -21,6 +21,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The client of one connection. Its requests run in ordinary sessions, so ACL rules, the login
@@ -28,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 final class Peer {
   private static final int COMMAND_SECONDS = 30;
   private static final long GRANT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  /// The workbench encodes the name and the password apart, since Basic allows no colon in a name.
+  private static final Pattern SEPARATE_CREDENTIALS = Pattern.compile("Password ([^:]*):(.*)");
 
   private final Service service;
   private final Clients clients;
@@ -100,7 +105,7 @@ final class Peer {
     String header = request.header("Authorization");
     // Looking the user up first means that a password change during the check revokes the result.
     Optional<Identity> user =
-        join(Identity.find(service, header.isEmpty() ? User.DEFAULT : parseBasic(header)[0]));
+        join(Identity.find(service, header.isEmpty() ? User.DEFAULT : parseCredentials(header)[0]));
     if (!header.isEmpty()) {
       withSession(request, _ -> Reply.OK);
     }
@@ -147,7 +152,7 @@ final class Peer {
           session::close,
           () -> {
             if (known == null && !request.header("Authorization").isEmpty()) {
-              String[] credentials = parseBasic(request.header("Authorization"));
+              String[] credentials = parseCredentials(request.header("Authorization"));
               require(await(session.login(credentials[0], credentials[1])), 401);
             }
             return work.apply(args -> await(session.execute(args)));
@@ -181,11 +186,16 @@ final class Peer {
     }
   }
 
-  private static String[] parseBasic(String header) {
+  /// Returns the user's name and the password.
+  private static String[] parseCredentials(String header) {
     String expected = "expected Basic authentication with a user name and a password";
     try {
+      Matcher separate = SEPARATE_CREDENTIALS.matcher(header);
+      if (separate.matches()) {
+        return new String[] {decode(separate.group(1)), decode(separate.group(2))};
+      }
       String encoded = header.regionMatches(true, 0, "Basic ", 0, 6) ? header.substring(6) : "";
-      String[] parts = new String(Base64.getDecoder().decode(encoded), UTF_8).split(":", 2);
+      String[] parts = decode(encoded).split(":", 2);
       if (parts.length < 2) {
         throw new Rejection(401, expected);
       }
@@ -193,6 +203,10 @@ final class Peer {
     } catch (IllegalArgumentException e) {
       throw new Rejection(401, expected);
     }
+  }
+
+  private static String decode(String base64) {
+    return new String(Base64.getDecoder().decode(base64), UTF_8);
   }
 
   /// Turns an error reply into a rejection with `status`.

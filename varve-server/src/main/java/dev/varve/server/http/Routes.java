@@ -165,6 +165,7 @@ final class Routes {
         peer.requireStatistics(request);
         yield AdminApi.status(service, health, history);
       }
+      case "/api/ready" -> Response.json(health.notReadyReasons());
       case "/api/history" -> {
         peer.requireStatistics(request);
         yield Response.json(history.samples());

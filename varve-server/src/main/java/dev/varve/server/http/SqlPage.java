@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param more whether the session has further rows
 /// @param cut whether further rows were dropped because another statement followed
 /// @param transaction whether a transaction is open
+/// @param zone the session's time zone
 record SqlPage(
     List<Done> statements,
     int ran,
@@ -23,6 +24,7 @@ record SqlPage(
     @Nullable Failure error,
     boolean transaction,
     String database,
+    String zone,
     double millis) {
 
   /// A statement that succeeded, and the number of rows that it changed.

@@ -26,6 +26,8 @@ final class Transfer implements Leases.Resource {
   private final BrowserClient<Upload> client;
   private final long size;
   private long received;
+  private int attempts;
+  private @Nullable Outcome last;
   private volatile Progress progress = new Progress("", "", 0, -1);
 
   Transfer(Service service, Identity user, Peer peer, String name, long size) {
@@ -69,7 +71,21 @@ final class Transfer implements Leases.Resource {
     return whole().preview(options);
   }
 
-  Outcome load(List<String> options) {
+  /// Loads the file. If the caller has missed the outcome of the last attempt, returns that
+  /// instead.
+  ///
+  /// @param seen how many outcomes the caller has received
+  Outcome load(List<String> options, int seen) {
+    if (last == null || seen >= attempts) {
+      var _ = whole();
+      attempts++;
+      last = new Outcome(List.of(), List.of(), "internal error; see the server's log");
+      last = load(options);
+    }
+    return last;
+  }
+
+  private Outcome load(List<String> options) {
     List<String> notes = new ArrayList<>();
     List<String> errors = new ArrayList<>();
     FileLoader.Listener listener =

@@ -62,7 +62,8 @@ final class UploadApi {
         return read(peer, user, body, Transfer::preview);
       }
       case "/load" -> {
-        return read(peer, user, body, Transfer::load);
+        int seen = body.path("seen").asInt(Integer.MAX_VALUE);
+        return read(peer, user, body, (transfer, options) -> transfer.load(options, seen));
       }
       case "/mcap" -> {
         return read(peer, user, body, Transfer::writeMcap);

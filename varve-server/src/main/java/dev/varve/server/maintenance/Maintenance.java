@@ -45,6 +45,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -87,6 +88,7 @@ public final class Maintenance implements Executor, AutoCloseable {
   private final ServerConfig config;
   private final ScheduledThreadPoolExecutor thread =
       new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name("varve-maintenance").factory());
+  private final RequestedBackups requestedBackups = new RequestedBackups();
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicReference<Status> backupStatus = new AtomicReference<>(new Status(0, null));
   private final AtomicReference<Status> verifyStatus = new AtomicReference<>(new Status(0, null));
@@ -264,9 +266,17 @@ public final class Maintenance implements Executor, AutoCloseable {
     });
   }
 
-  /// Adds a backup to the subdirectory `name` of `backup-dir`.
-  public BackupReport backup(String name, BackupOptions options) {
-    return shown("BACKUP", _ -> !closed, listener -> backup(name, options, listener));
+  /// Adds a backup to the subdirectory `name` of `backup-dir`, unless `cancelled` comes to hold.
+  public BackupReport backup(String name, BackupOptions options, BooleanSupplier cancelled) {
+    return shown(
+        "BACKUP",
+        _ -> !closed && !cancelled.getAsBoolean(),
+        listener -> backup(name, options, listener));
+  }
+
+  /// Returns the backups that clients have asked for.
+  public RequestedBackups requestedBackups() {
+    return requestedBackups;
   }
 
   private BackupReport backup(String name, BackupOptions options, ProgressListener listener) {
@@ -378,7 +388,7 @@ public final class Maintenance implements Executor, AutoCloseable {
           shown("BACKUP", _ -> !closed, listener -> store.archiveLog(directory, listener)).backup();
     } else if (newest == null || !isRecent(newest.made())) {
       try {
-        newest = backup(SCHEDULED, BackupOptions.defaults()).backup();
+        newest = backup(SCHEDULED, BackupOptions.defaults(), () -> false).backup();
       } catch (DiskFullException e) {
         // Backups that have expired meanwhile may hold the space that the next attempt needs.
         if (newest != null) {

@@ -10,7 +10,7 @@ export const randomId = () => crypto.getRandomValues(new Uint32Array(4)).join("-
 /** The login: `token`, `user`, and whether that user is `open`, without a password. */
 export let login = tabStore.get("login");
 
-async function send(path, body, headers) {
+async function send(path, body, headers, signal) {
   const binary = body instanceof Blob;
   let response;
   try {
@@ -21,14 +21,18 @@ async function send(path, body, headers) {
       // Omitting credentials keeps the browser from opening its own login dialog.
       credentials: "omit",
       keepalive: path.endsWith("/close"),
+      signal,
     });
+    if (response.ok) return await response.json();
   } catch {
-    throw new Error("The server does not respond.");
+    throw Object.assign(new Error("The server does not respond."), { status: 0 });
   }
-  if (response.ok) return response.json();
   const message = response.status === 413 ? "The request exceeds 1 MiB." : (await response.text()).trim();
   throw Object.assign(new Error(message), { status: response.status });
 }
+
+/** Whether the same request may succeed later. */
+export const isOutage = ({ status }) => status === 0 || status >= 500;
 
 const bearer = () => (login ? { Authorization: `Bearer ${login.token}` } : {});
 
@@ -37,7 +41,7 @@ async function logIn(headers) {
   tabStore.set("login", login);
 }
 
-export const signIn = (user, password) => logIn({ Authorization: "Basic " + btoa(toBinary(`${user}:${password}`)) });
+export const signIn = (user, password) => logIn({ Authorization: `Password ${btoa(toBinary(user))}:${btoa(toBinary(password))}` });
 
 /** Continues the tab's login, or starts one as the default user if that needs no password. */
 export async function resume() {
@@ -55,9 +59,9 @@ export async function signOut() {
 }
 
 /** Sends JSON or a blob, or makes a GET request without a body. Fires "signedout" if the login has ended. */
-export async function request(path, body, headers) {
+export async function request(path, body, headers, signal) {
   const before = login?.token;
-  const once = () => send(path, body, { ...bearer(), ...headers });
+  const once = () => send(path, body, { ...bearer(), ...headers }, signal);
   try {
     return await once();
   } catch (error) {
@@ -70,18 +74,31 @@ export async function request(path, body, headers) {
 
 export const runLines = (db, lines) => request("commands", { db, lines });
 
-/** Runs commands, each an array of binary words. Errors are replies too. */
-export function attempt(db, ...commands) {
-  const quote = (word) => `"${String(word).replace(/[^ !#-[\]-~]/g, escapeByte)}"`;
-  return runLines(db, commands.map((words) => words.map(quote).join(" ")));
-}
+const lineOf = (words) => words.map((word) => `"${String(word).replace(/[^ !#-[\]-~]/g, escapeByte)}"`).join(" ");
 
-/** As `attempt`, but throws the first error. */
-export async function run(db, ...commands) {
-  const replies = await attempt(db, ...commands);
+/** Runs commands, each an array of binary words. Errors are replies too. */
+export const attempt = (db, ...commands) => runLines(db, commands.map(lineOf));
+
+function withoutError(replies) {
   const failed = replies.flat().find((reply) => reply?.error);
   if (failed) throw new Error(text(failed));
   return replies;
+}
+
+/** As `attempt`, but throws the first error. */
+export const run = async (db, ...commands) => withoutError(await attempt(db, ...commands));
+
+/** As `run`, but stops after the first reply that differs from its item in `expected`. */
+export const runWhile = async (db, expected, commands) =>
+  withoutError(await request("commands", { db, lines: commands.map(lineOf), expected }));
+
+/** Whether the server has left out some of a reply because the whole was too large. */
+const isCut = (reply) => (Array.isArray(reply) ? reply.some(isCut) : reply?.text === "");
+
+/** Runs `command(count)` with smaller and smaller counts until the reply fits, or the count is 1. */
+export async function runFitting(db, count, command) {
+  const [reply] = await run(db, command(count));
+  return count > 1 && isCut(reply) ? runFitting(db, count >> 2 || 1, command) : reply;
 }
 
 /** Runs a command whose reply is JSON. */

@@ -1,6 +1,6 @@
 // Navigation, sign-in, theme and polling.
 import { login, resume, signIn, signOut } from "./api.js";
-import { showBackups } from "./backups.js";
+import { showBackups, updateBackups } from "./backups.js";
 import { drawCluster } from "./cluster.js";
 import { showConsole } from "./console.js";
 import { showDevices } from "./devices.js";
@@ -11,13 +11,14 @@ import { drawOverview, showOverview } from "./overview.js";
 import { showQueries } from "./queries.js";
 import { showAdvice, showClients, showSlowLog, showStatements } from "./reports.js";
 import { showSql } from "./sql.js";
-import { denial, refreshStatus, requireStatus, status } from "./status.js";
+import { readProblems, requireStatus, status } from "./status.js";
 import { showStorage } from "./storage.js";
 import { showReplication } from "./replication.js";
 import { showUsers } from "./users.js";
-import { browserStore, byId, handler, showProblem } from "./view.js";
+import { browserStore, byId, handler, settlesWithin, showProblem } from "./view.js";
 
 const POLL_MILLIS = 2000;
+const PATIENCE_MILLIS = 5000;
 const showCluster = async () => drawCluster(await requireStatus());
 
 /** Each page's function for showing it, and for updating it while it is visible. */
@@ -35,7 +36,7 @@ const PAGES = {
   devices: [showDevices, showDevices.update],
   replication: [showReplication, showReplication.update],
   users: [showUsers],
-  backups: [showBackups],
+  backups: [showBackups, updateBackups],
   storage: [showStorage, showStorage.update],
   advice: [showAdvice],
   cluster: [showCluster, showCluster],
@@ -43,6 +44,7 @@ const PAGES = {
 const main = document.querySelector("main");
 let current;
 let timer;
+let updating;
 
 function showState(textContent, ready) {
   Object.assign(byId("state"), { textContent, title: textContent, className: ready ? "ready" : "" });
@@ -53,15 +55,17 @@ async function poll() {
   if (main.hidden) return;
   if (!document.hidden) {
     try {
-      await refreshStatus();
-      const { problems, layout } = status;
+      const reading = readProblems();
+      if (!(await settlesWithin(reading, PATIENCE_MILLIS))) showState("Not responding");
+      const problems = await reading;
       showState(problems.length ? `Not ready: ${problems.join("; ")}` : "Ready", !problems.length);
-      document.querySelector("nav a[href='#cluster']").hidden = !layout;
+      document.querySelector("nav a[href='#cluster']").hidden = !status?.layout;
     } catch (error) {
-      if (error.status !== 401) showState(denial ? "Connected" : "Not responding", denial);
+      if (error.status !== 401) showState("Not responding");
     }
-    // A failure here was shown when the page was opened, or is shown as the state.
-    await Promise.resolve().then(PAGES[current]?.[1]).catch(() => {});
+    // A failure here was shown when the page was opened, or is shown as the state. A page that
+    // hangs must not hold up the state.
+    updating ??= Promise.resolve().then(PAGES[current]?.[1]).catch(() => {}).then(() => (updating = undefined));
   }
   clearTimeout(timer);
   timer = setTimeout(poll, POLL_MILLIS);

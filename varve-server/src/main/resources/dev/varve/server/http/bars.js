@@ -1,6 +1,8 @@
 // Draws a bar for each value of a column. Clicking a bar filters the other views.
 import { brief } from "./charts.js";
 import { extent } from "./columns.js";
+import { groupsQuery } from "./rerun.js";
+import { quoteText } from "./session.js";
 import { element, field, fill, plural, select, shorten } from "./view.js";
 
 const BARS_MAX = 200;
@@ -54,7 +56,8 @@ export function barsView(context) {
     const chosen = filters.get(name)?.key === key;
     const mark = element(size < 0 ? "i.negative" : "i");
     Object.assign(mark.style, { marginLeft: `${(100 * (Math.min(0, size) - least)) / span}%`, width: `${(100 * Math.abs(size)) / span}%` });
-    const filter = { key, label: `${columns[index].name}: ${labelOf(key)}`, test: (row) => row[index] === key };
+    const sql = (names) => `${names[index]} ${key === null ? "IS NULL" : `= ${quoteText(key)}`}`;
+    const filter = { key, label: `${columns[index].name}: ${labelOf(key)}`, sql, test: (row) => row[index] === key };
     return element("button", { type: "button", ariaPressed: chosen, onclick: () => context.filter(name, chosen ? undefined : filter) },
       element(key ? "span.name" : "span.name.note", labelOf(key)), element("span.number", brief(size)), element("span", mark));
   }
@@ -80,5 +83,6 @@ export function barsView(context) {
     combine,
     field("Order", choose("order", [["result", "as in the result"], ["largest", "largest first"]], choice.order)));
   draw();
-  return { element: element("div.column", controls, host, element("div.bar.caption", hint)), update: draw };
+  const rerun = (source) => ({ sql: groupsQuery(source, choice), tab: "Bars" });
+  return { element: element("div.column", controls, host, element("div.bar.caption", hint)), update: draw, rerun };
 }

@@ -1,7 +1,7 @@
 // What the charts share: colours, axes, and following the size and the theme.
 import { element } from "./view.js";
 
-export const SERIES_COLOURS = 8;
+const SERIES_COLOURS = 8;
 const TICKS_MAX = 100;
 const FONT = "11px system-ui, sans-serif";
 
@@ -14,7 +14,8 @@ export function colour(name) {
   return value;
 }
 
-export const seriesColour = (i) => colour(`series${i % SERIES_COLOURS}`);
+/** Beyond the theme's colours, the golden angle keeps hues apart, and the lightness alternates. */
+export const seriesColour = (i) => (i < SERIES_COLOURS ? colour(`series${i}`) : `oklch(${i % 2 ? 0.58 : 0.74} 0.19 ${(i * 137.5) % 360})`);
 
 /** uPlot adds the step until it reaches the end, which never happens if a double cannot hold the sum. */
 function splits(_, __, least, greatest, step) {

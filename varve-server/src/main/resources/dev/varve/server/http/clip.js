@@ -1,10 +1,19 @@
 // Downloads the recorded messages of a selected range of time as MCAP.
 import { randomId, request, toBytes } from "./api.js";
+import { formatTime } from "./columns.js";
 import { save } from "./download.js";
-import { database, query } from "./session.js";
+import { database, query, quoteText } from "./session.js";
+
+/** Returns the instants at which the clocks of a zone show these times, which are given as if they were UTC. */
+async function instantsIn(zone, times) {
+  const columns = times.map((time, i) => `extract(epoch FROM timestamptz '${formatTime(time)}') AS t${i}`);
+  return Object.values((await query(`SET TIME ZONE ${quoteText(zone)}; SELECT ${columns}`))[0]).map(Number);
+}
 
 /** The clip has all topics. If the rows name a base's devices, it has only those. */
-export async function downloadClip({ from, to }, columns, rows) {
+export async function downloadClip(range, { columns, zone }, rows) {
+  const bounds = [range.from, range.to];
+  const [from, to] = columns[range.column.index].kind === "TIMESTAMPTZ" ? bounds : await instantsIn(zone, bounds);
   const isBase = (await query("SELECT 1 FROM pg_catalog.pg_namespace WHERE nspname = 'varve_sync'")).length > 0;
   const device = columns.findIndex(({ name }) => isBase && name === "device");
   const devices = device < 0 ? [] : [...new Set(rows.map((row) => row[device]))].filter((name) => typeof name === "string");

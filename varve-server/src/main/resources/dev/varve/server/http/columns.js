@@ -1,13 +1,24 @@
 // Finds the columns of a result that can be charted, and reads their values.
 import { parseShape } from "./shapes.js";
 
-const SAMPLE_ROWS = 2000;
+const SHAPE_SAMPLE = 20;
 const CATEGORIES_MAX = 24;
 const TIME = /^(\d{4}-\d\d-\d\d)(?:[ T](\d\d:\d\d:\d\d)(\.\d+)?)?(?:([+-])(\d\d)(?::(\d\d))?(?::\d\d)?)?$/;
 
 export const isNumeric = ({ kind }) => /^(SMALLINT|INTEGER|BIGINT|DECIMAL|REAL|DOUBLE)$/.test(kind);
 export const isJson = ({ type }) => /^jsonb?$/.test(type);
 export const isVector = ({ type }) => /^(vector|halfvec)(\(\d+\))?$/.test(type);
+
+/** Returns the columns' names, with a number after each that would repeat. */
+export function uniqueNames(columns) {
+  const used = new Set();
+  return columns.map(({ name }) => {
+    let unique = name;
+    for (let n = 2; used.has(unique); n++) unique = `${name}_${n}`;
+    used.add(unique);
+    return unique;
+  });
+}
 
 const offsetOf = (parts) => (parts?.[4] ? Number(`${parts[4]}1`) * (parts[5] * 3600 + (parts[6] ?? 0) * 60) : 0);
 
@@ -34,28 +45,52 @@ export function extent(values) {
   return [least, greatest];
 }
 
+/** Returns how to `parse` a time column, and to show an instant as the table does: its `clock` time, or with `format`. */
+function timeColumn(values) {
+  const parsed = new Map([...new Set(values)].map((text) => [text, parseTime(text)]));
+  // The first value at each change of the offset from UTC.
+  const changes = [...parsed].filter(([, seconds]) => seconds !== null).map(([text, seconds]) => [seconds, TIME.exec(text)])
+    .sort(([a], [b]) => a - b).filter(([, parts], i, all) => i === 0 || offsetOf(parts) !== offsetOf(all[i - 1][1]));
+  const partsAt = (seconds) => (changes.findLast(([from]) => from <= seconds) ?? changes[0])?.[1];
+  const clock = (seconds) => seconds + offsetOf(partsAt(seconds));
+  const suffix = (seconds) => (changes.length > 1 ? /[+-][\d:]+$/.exec(partsAt(seconds)[0])[0] : "");
+  return {
+    isTime: true,
+    parse: (text) => parsed.get(text) ?? parseTime(text),
+    clock,
+    format: (seconds, length) => formatTime(clock(seconds)).slice(0, length) + suffix(seconds),
+  };
+}
+
+/** Counts the different values, up to one more than `limit`. */
+function distinctUpTo(limit, values) {
+  const seen = new Set();
+  values.some((value) => seen.add(value).size > limit);
+  return seen.size;
+}
+
 /**
  * Sorts the columns into `times`, `numbers`, `shapes` and `categories`. Each entry has an `index`,
  * a `name`, a `read(row)` function, and whether it `varies`.
  */
-export function analyse({ columns, rows }) {
+export function analyse({ columns, rows, more, isFull }) {
   const found = { times: [], numbers: [], shapes: [], categories: [] };
-  const sample = rows.slice(0, SAMPLE_ROWS);
   columns.forEach((column, index) => {
-    const values = sample.map((row) => row[index]).filter((value) => typeof value === "string");
-    if (values.length === 0) return;
-    const distinct = new Set(values).size;
-    const add = (list, parse, more) => list.push({ index, name: column.name, varies: distinct > 1, read: (row) => parse(row[index]), ...more });
-    if (/^(DATE|TIMESTAMP)/.test(column.kind) && values.some(parseTime)) {
-      // Shifting by the first offset makes an axis show the same clock as the table.
-      const shift = offsetOf(TIME.exec(values[0]));
-      const parsed = new Map();
-      const parse = (text) => parsed.get(text) ?? parsed.set(text, parseTime(text)).get(text);
-      add(found.times, (text) => (parse(text) === null ? null : parse(text) + shift), { isTime: true });
+    const values = rows.map((row) => row[index]).filter((value) => typeof value === "string");
+    // Until a column has a value, its type tells what the unread rows may bring.
+    const isOpen = values.length === 0;
+    if (isOpen && (!more || isFull)) return;
+    const distinct = distinctUpTo(CATEGORIES_MAX, values);
+    const add = (list, parse, others) => list.push({ index, name: column.name, varies: distinct > 1, read: (row) => parse(row[index]), ...others });
+    const isShape = (value) => parseShape(value, column);
+    if (/^(DATE|TIMESTAMP)/.test(column.kind) && (isOpen || values.some((value) => TIME.test(value)))) {
+      const { parse, ...others } = timeColumn(values);
+      add(found.times, parse, others);
     } else if (isNumeric(column)) {
       add(found.numbers, parseNumber, { isWhole: /INT/.test(column.kind) });
-    } else if (/^(POINT|TEXT|JSON|OTHER)$/.test(column.kind) && values.slice(0, 20)[/^geometry/.test(column.type) ? "some" : "every"]((value) => parseShape(value, column))) {
-      add(found.shapes, (text) => parseShape(text, column));
+    } else if (/^(point|geometry)/.test(column.type) ? isOpen || values.some(isShape)
+      : !isOpen && /^(TEXT|JSON|OTHER)$/.test(column.kind) && values.slice(0, SHAPE_SAMPLE).every(isShape)) {
+      add(found.shapes, isShape);
       return;
     }
     if (distinct > 1 && distinct <= CATEGORIES_MAX && /^(TEXT|BOOLEAN|OTHER|UUID|.*INT.*)$/.test(column.kind)) {
@@ -72,7 +107,7 @@ export function analyse({ columns, rows }) {
 
 /** The filter for a range of a time or number column. */
 export function rangeFilter(column, from, to) {
-  const format = column.isTime ? formatTime : (value) => String(Number(value.toPrecision(6)));
+  const format = column.isTime ? column.format : (value) => String(Number(value.toPrecision(6)));
   const [first, last] = [format(from), format(to)];
   const sameDay = column.isTime && first.slice(0, 10) === last.slice(0, 10);
   return {
@@ -80,6 +115,7 @@ export function rangeFilter(column, from, to) {
     from,
     to,
     label: `${column.name}: ${first} to ${sameDay ? last.slice(11) : last}`,
+    sql: (names) => `${column.isTime ? `extract(epoch FROM ${names[column.index]})` : names[column.index]} BETWEEN ${from} AND ${to}`,
     test(row) {
       const value = column.read(row);
       return value !== null && value >= from && value <= to;

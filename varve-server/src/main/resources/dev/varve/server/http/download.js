@@ -1,5 +1,5 @@
 // Writes rows as CSV or JSON, and hands files to the browser.
-import { isJson, isNumeric } from "./columns.js";
+import { isJson, isNumeric, uniqueNames } from "./columns.js";
 import { element } from "./view.js";
 
 const PIECE_ROWS = 5000;
@@ -14,10 +14,11 @@ export function save(parts, name) {
 
 /**
  * Text is always quoted, as a spreadsheet may also split at semicolons and tabs. It gets an
- * apostrophe if a spreadsheet would run it as a formula.
+ * apostrophe if a spreadsheet would run it as a formula, or if it looks guarded already. `varve load`
+ * has the same rule, and removes exactly that apostrophe.
  */
 function csvText(text) {
-  return `"${(/^\s*[=+\-@＝＋－＠]|^[\t\r\n]/.test(text) ? `'${text}` : text).replaceAll('"', '""')}"`;
+  return `"${(/^'*(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/.test(text) ? `'${text}` : text).replaceAll('"', '""')}"`;
 }
 
 const FORMATS = {
@@ -27,13 +28,7 @@ const FORMATS = {
     return { head: `\ufeff${columns.map(({ name }) => csvText(name)).join(",")}\r\n`, row: (row) => `${row.map(field).join(",")}\r\n`, tail: "" };
   },
   JSON(columns) {
-    const used = new Set();
-    const keys = columns.map(({ name }) => {
-      let key = name;
-      for (let n = 2; used.has(key); n++) key = `${name}_${n}`;
-      used.add(key);
-      return JSON.stringify(key);
-    });
+    const keys = uniqueNames(columns).map((name) => JSON.stringify(name));
     const isLiteral = (value, column) => isJson(column) || column.kind === "BOOLEAN" || (isNumeric(column) && NUMBER.test(value));
     const member = (value, i) => `${keys[i]}: ${value !== null && isLiteral(value, columns[i]) ? value : JSON.stringify(value)}`;
     let rows = 0;

@@ -1,6 +1,8 @@
 // Shows a result's rows a page at a time, and reads further ones when they are needed.
 import { cellContents } from "./cells.js";
 import { isNumeric, parseTime } from "./columns.js";
+import { parseInterval } from "./intervals.js";
+import { rowsQuery } from "./rerun.js";
 import { button, count, element, empty, fill, handler } from "./view.js";
 
 const PAGE_ROWS = 100;
@@ -8,7 +10,8 @@ const PAGE_ROWS_MIN = 10;
 const PAGE_CELLS = 10_000;
 
 function sorted(rows, column, { index, descending }) {
-  const read = isNumeric(column) ? Number : /^(DATE|TIMESTAMP)/.test(column.kind) ? parseTime : () => 0;
+  const parse = isNumeric(column) ? Number : /^(DATE|TIMESTAMP)/.test(column.kind) ? parseTime : column.kind === "INTERVAL" && parseInterval;
+  const read = (text) => (parse ? ({ infinity: Infinity, "-infinity": -Infinity })[text] ?? parse(text) : 0);
   const collator = new Intl.Collator(undefined, { numeric: true });
   // Text decides between numbers that are too close for a double. Nulls come last.
   const compare = (a, b) => a.number - b.number || collator.compare(a.text, b.text) * (a.number < 0 ? -1 : 1);
@@ -119,5 +122,5 @@ export function gridView(context) {
 
   update();
   if (canRead() && rows.length < size) handler(() => context.load(size + 1).then(update))();
-  return { element: element("div.column", scroller, pager), update };
+  return { element: element("div.column", scroller, pager), update, rerun: (source) => ({ sql: rowsQuery(source, settings.order), tab: "Table" }) };
 }

@@ -1,6 +1,6 @@
-// Shows what needs attention now: blocked sessions, maintenance, slots, subscriptions and backups.
+// Shows what needs attention now: blocked sessions, prepared transactions, maintenance, slots, subscriptions and backups.
 import { reportPage } from "./page.js";
-import { sessionActions } from "./reports.js";
+import { hiddenSessions, sessionActions } from "./reports.js";
 import { query } from "./session.js";
 import { requireStatus } from "./status.js";
 import { badge, bytes, card, count, dateTime, duration, element, failure, note, shorten, table } from "./view.js";
@@ -9,6 +9,9 @@ const STATEMENT_LENGTH = 300;
 const OLD_SECONDS = 60;
 const isTrue = (value) => /^t/.test(value);
 const prose = (text) => element("p.prose", text ?? "");
+
+/** A prepared transaction has no session, and blocks as number 0. */
+const blockerName = (pid) => (pid === "0" ? "a prepared transaction" : pid);
 
 /** Lists each holder before the sessions that wait for it. */
 async function blocking(refresh) {
@@ -22,16 +25,25 @@ async function blocking(refresh) {
   const visit = (session) => ordered.has(session) || (ordered.add(session), waitersOf(session).forEach(visit));
   sessions.filter((each) => !each.blockers.length && waitersOf(each).length).forEach(visit);
   sessions.filter((each) => each.blockers.length || (each.age > OLD_SECONDS && each.state !== "active")).forEach(visit);
-  const role = (each) => (each.blockers.length ? badge(`waits for ${shorten(each.blockers.join(", "), 24)}`, "warn")
+  const role = (each) => (each.blockers.length ? badge(`waits for ${shorten(each.blockers.map(blockerName).join(", "), 24)}`, "warn")
     : waitersOf(each).length ? badge(`blocks ${count(waitersOf(each).length)}`, "bad") : badge("left open", "warn"));
-  return table(["Session", "State", "User", ">Open for", "Statement", ""], [...ordered].map((each) => [
+  const hidden = hiddenSessions(sessions);
+  return element("div", table(["Session", "State", "User", ">Open for", "Statement", ""], [...ordered].map((each) => [
     each.pid,
     element("div", role(each), element("div.aside", each.state ?? "")),
     prose([each.usename, each.application_name].filter(Boolean).join(", ")),
     each.age === null ? "" : duration(Math.max(1, Math.round(each.age))),
     element("pre", shorten(each.query ?? "", STATEMENT_LENGTH)),
     sessionActions(each, refresh),
-  ]), "No session is blocked, and no transaction was left open.");
+  ]), hidden ? "No session is blocked." : "No session is blocked, and none has left a transaction open."), hidden);
+}
+
+async function prepared() {
+  const rows = await query(`SELECT gid, owner, database, extract(epoch FROM clock_timestamp() - prepared) AS age
+    FROM pg_catalog.pg_prepared_xacts ORDER BY prepared`);
+  return element("div", table(["Transaction", "Owner", "Database", ">Prepared for"], rows.map((each) =>
+    [...[each.gid, each.owner, each.database].map(prose), duration(Math.max(1, Math.round(each.age)))]), "There are no prepared transactions."),
+  rows.length > 0 && note("Each keeps its locks until ", element("code", "COMMIT PREPARED"), " or ", element("code", "ROLLBACK PREPARED"), "."));
 }
 
 function progress({ command, unit, done, total }) {
@@ -82,8 +94,8 @@ async function backups() {
       duration(each.intervalMillis / 1000), each.succeededAt ? dateTime(each.succeededAt * 1000) : "", prose(each.problem)]), ""));
 }
 
-const SECTIONS = { "Who blocks whom": blocking, "Running maintenance": maintenance, "Replication slots": slots,
-  Subscriptions: subscriptions, "Backups and verification": backups };
+const SECTIONS = { "Who blocks whom": blocking, "Prepared transactions": prepared, "Running maintenance": maintenance,
+  "Replication slots": slots, Subscriptions: subscriptions, "Backups and verification": backups };
 
 /** A section that fails does not hide the others. */
 export const showHealth = reportPage("health", async (refresh) => {

@@ -1,5 +1,5 @@
 // Browses Redis databases and plain keyspaces as a tree, one bounded page at a time.
-import { attempt, DATABASES, run, text, toBinary } from "./api.js";
+import { attempt, DATABASES, run, runFitting, text, toBinary } from "./api.js";
 import { requireStatus } from "./status.js";
 import { createTree } from "./tree.js";
 import { createKey, showEntry, showKey } from "./value.js";
@@ -22,7 +22,7 @@ function database(db, filter) {
     async next() {
       const keys = [];
       for (let i = 0; i < SCANS_PER_PAGE && keys.length < PAGE && !this.done; i++) {
-        const [[next, page]] = await run(db, ["SCAN", cursor, "MATCH", pattern, "COUNT", filter && i > 0 ? 4 * PAGE : PAGE]);
+        const [next, page] = await runFitting(db, filter && i > 0 ? 4 * PAGE : PAGE, (size) => ["SCAN", cursor, "MATCH", pattern, "COUNT", size]);
         const whole = page.filter((key) => typeof key === "string");
         this.skipped ||= whole.length < page.length;
         keys.push(...whole);

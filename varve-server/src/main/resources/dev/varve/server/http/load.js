@@ -1,7 +1,7 @@
 // Sends a dropped file to the server, shows the tables that it would make, and loads it.
 import { randomId, request } from "./api.js";
 import { database, MAIN_DATABASE } from "./session.js";
-import { badge, button, byId, bytes, card, count, element, failure, fill, handler, link, loading, note, plural, select, shorten, table } from "./view.js";
+import { ask, badge, button, byId, bytes, card, count, element, failure, fill, handler, link, loading, note, plural, select, shorten, table } from "./view.js";
 
 const PIECE_BYTES = 1 << 20;
 const PROGRESS_MILLIS = 500;
@@ -86,6 +86,10 @@ function describeOutcome({ tables, notes: lines, error }) {
     ...notes(lines));
 }
 
+const mayHaveLoaded = ({ tables }) => tables.length === 0 || tables.some((each) => each.loaded > 0);
+const confirmRepetition = () => ask("Load the file again?",
+  [note("Any rows that an earlier attempt has loaded are still in the table, and may be added again.")], "Load again");
+
 function offer(upload, file) {
   const { id } = upload;
   const target = { id, database };
@@ -96,6 +100,9 @@ function offer(upload, file) {
     element("div.bar", start, database !== MAIN_DATABASE && element("span.note", `into the database ${database}`)));
   const form = element("form", controls);
   let previewing = Promise.resolve();
+
+  /** The outcomes of earlier attempts. The server repeats one that has not arrived, and does not load again. */
+  const outcomes = [];
 
   /** Resolves to whether the options are valid. */
   async function preview() {
@@ -124,9 +131,10 @@ function offer(upload, file) {
       if (task) state.textContent = `${task}: ${amount(done)}${total > 0 ? ` of ${amount(total)}` : ""}`;
     }, PROGRESS_MILLIS);
     try {
-      if (!(await previewing)) return;
+      if (!(await previewing) || (outcomes.some(mayHaveLoaded) && !(await confirmRepetition()))) return;
       fill(outcome, card("Loading", [button("Cancel", () => request("upload/cancel", { id }), "danger")], state));
-      const reply = await request("upload/load", { ...target, options });
+      const reply = await request("upload/load", { ...target, options, seen: outcomes.length });
+      outcomes.push(reply);
       if (upload !== current) return;
       // Loading the same file again would add its rows twice.
       if (!reply.error) discard();

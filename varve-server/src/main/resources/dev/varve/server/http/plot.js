@@ -1,8 +1,8 @@
 // The 2-D plot's controls: what is drawn, its colours, and the filters for a range and an area.
-import { figure, seriesColour, SERIES_COLOURS } from "./charts.js";
-import { extent, formatTime, rangeFilter } from "./columns.js";
+import { figure, seriesColour } from "./charts.js";
+import { extent, rangeFilter } from "./columns.js";
 import { createSurface } from "./surface.js";
-import { button, element, field, fill, select, shorten } from "./view.js";
+import { button, element, field, fill, plural, select, shorten } from "./view.js";
 
 const SLIDER_STEPS = 1000;
 const RAMP = Array.from({ length: 32 }, (_, i) => `oklch(${0.52 + (0.28 * i) / 31} 0.14 ${285 - (215 * i) / 31})`);
@@ -16,15 +16,11 @@ function defaults({ shapes, numbers, times, categories }) {
   return { shape: shapes[0], x: x && y ? x : rest[0], y: x && y ? y : rest[1], colour, path: false };
 }
 
-/** Returns an item for each row that has a place. */
-function itemsOf(rows, { shape, x, y }) {
-  const items = [];
-  for (const row of rows) {
-    const pair = shape ? undefined : [x.read(row), y.read(row)];
-    const parts = shape ? shape.read(row) : !pair.includes(null) && [{ kind: "point", rings: [[pair]] }];
-    if (parts) items.push({ row, parts });
-  }
-  return items;
+/** Returns what to draw for a row, if it has a place. */
+function partsOf(row, { shape, x, y }) {
+  if (shape) return shape.read(row);
+  const pair = [x.read(row), y.read(row)];
+  return !pair.includes(null) && [{ kind: "point", rings: [[pair]] }];
 }
 
 /** Colours the items and returns the legend. */
@@ -37,10 +33,9 @@ function paint(items, column, isCategory) {
   }
   if (isCategory) {
     const names = [...new Set(values)].sort();
-    const palette = Array.from({ length: SERIES_COLOURS }, (_, i) => seriesColour(i));
-    const colours = new Map(names.map((name, i) => [name, palette[i % SERIES_COLOURS]]));
+    const colours = new Map(names.map((name, i) => [name, seriesColour(i)]));
     items.forEach((item, i) => (item.colour = colours.get(values[i])));
-    return names.slice(0, 2 * SERIES_COLOURS).map((name) => {
+    return names.map((name) => {
       const swatch = element("i.swatch");
       swatch.style.background = colours.get(name);
       return element("span", swatch, shorten(name, 24));
@@ -51,7 +46,7 @@ function paint(items, column, isCategory) {
     (item.colour = values[i] === null ? "gray" : RAMP[Math.round(((values[i] - least) / (greatest - least || 1)) * (RAMP.length - 1))]));
   const ramp = element("i.ramp");
   ramp.style.background = `linear-gradient(90deg, ${RAMP})`;
-  const format = column.isTime ? (seconds) => formatTime(Math.floor(seconds)) : figure;
+  const format = column.isTime ? (seconds) => column.format(Math.floor(seconds)) : figure;
   return least <= greatest ? [element("span", format(least), ramp, format(greatest))] : [];
 }
 
@@ -75,7 +70,7 @@ function rangeSliders(context, column) {
       const bounds = filter?.column === column ? [filter.from, filter.to] : [least, greatest];
       [from, to].forEach((slider, i) => {
         slider.value = Math.round(((bounds[i] - least) / (greatest - least)) * SLIDER_STEPS);
-        slider.ariaValueText = column.isTime ? formatTime(bounds[i]) : figure(bounds[i]);
+        slider.ariaValueText = column.isTime ? column.format(bounds[i]) : figure(bounds[i]);
         track.style.setProperty(i ? "--to" : "--from", `${(100 * slider.value) / SLIDER_STEPS}%`);
       });
     },
@@ -87,6 +82,7 @@ export function plotView(context) {
   const choice = context.settings.plot ??= defaults(context);
   const controls = element("div.bar.controls");
   const legend = element("div.legend");
+  const hint = element("span.note");
   const timeline = element("div");
   const colours = [...times, ...categories, ...numbers.filter(({ index }) => !categories.some((each) => each.index === index))];
   let items;
@@ -94,10 +90,17 @@ export function plotView(context) {
 
   function selectArea([left, bottom, right, top]) {
     const inside = ([x, y]) => x >= left && x <= right && y >= bottom && y <= top;
-    const chosen = new Set(items.filter(({ parts }) => parts.some(({ rings }) => rings.some((ring) => ring.some(inside)))).map(({ row }) => row));
+    const chosen = { ...choice };
+    const isInside = (parts) => !!parts && parts.some(({ rings }) => rings.some((ring) => ring.some(inside)));
+    // A download also tests rows that are not drawn.
+    const drawn = new Map(items.map(({ row, parts }) => [row, isInside(parts)]));
+    const test = (row) => drawn.get(row) ?? isInside(partsOf(row, chosen));
+    const coordinates = (names) => (chosen.shape ? [0, 1].map((i) => `${names[chosen.shape.index]}[${i}]`) : [names[chosen.x.index], names[chosen.y.index]]);
+    const sql = (!chosen.shape || result.columns[chosen.shape.index].kind === "POINT") && ((names) =>
+      coordinates(names).map((each, i) => `${each} BETWEEN ${[left, bottom][i]} AND ${[right, top][i]}`).join(" AND "));
     const digits = Math.max(0, Math.min(20, 2 - Math.floor(Math.log10(Math.max(right - left, top - bottom)))));
     const corner = (...pair) => `(${pair.map((value) => value.toFixed(digits)).join(", ")})`;
-    context.filter("area", { box: [left, bottom, right, top], label: `area: ${corner(left, bottom)} to ${corner(right, top)}`, test: (row) => chosen.has(row) });
+    context.filter("area", { box: [left, bottom, right, top], label: `area: ${corner(left, bottom)} to ${corner(right, top)}`, test, sql });
   }
 
   const surface = createSurface({
@@ -123,7 +126,9 @@ export function plotView(context) {
   }
 
   function place() {
-    items = itemsOf(result.rows, choice);
+    items = result.rows.map((row) => ({ row, parts: partsOf(row, choice) })).filter(({ parts }) => parts);
+    hint.textContent = items.length < result.rows.length ? `Not drawn: ${plural(result.rows.length - items.length, "row")} without a place.`
+      : "Drag to move, scroll to zoom, Shift+drag to select an area.";
     surface.fit(items);
     recolour();
   }
@@ -158,7 +163,7 @@ export function plotView(context) {
   addEventListener("theme", recolour);
   return {
     element: element("div.column", controls, element("div.frame", surface.element, tools), timeline,
-      element("div.bar.caption", legend, element("span.note", "Drag to move, scroll to zoom, Shift+drag to select an area."))),
+      element("div.bar.caption", legend, hint)),
     update,
     dispose() {
       removeEventListener("theme", recolour);

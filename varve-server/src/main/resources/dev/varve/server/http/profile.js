@@ -1,7 +1,8 @@
 // Summarizes each column of a result: nulls, distinct values, range and distribution.
 import { groupsOf, labelOf } from "./bars.js";
 import { brief } from "./charts.js";
-import { formatTime, isNumeric, parseNumber } from "./columns.js";
+import { isNumeric, parseNumber } from "./columns.js";
+import { summaryQuery } from "./rerun.js";
 import { count, element, fill, plural, shorten, table } from "./view.js";
 
 const BINS = 24;
@@ -51,7 +52,7 @@ function describe(column, index, rows, time) {
   const median = sorted[(sorted.length - 1) >> 1] / 2 + sorted[sorted.length >> 1] / 2;
   const figures = [sorted[0], median, sorted.reduce((a, b) => a + b) / sorted.length, sorted.at(-1)];
   const format = distinguishing(figures, !time ? NUMBER_FORMATS
-    : (column.kind === "DATE" ? [10] : [19, 23]).map((length) => (value) => formatTime(value).slice(0, length)));
+    : (column.kind === "DATE" ? [10] : [19, 23]).map((length) => (value) => time.format(value, length)));
   return [...cells, histogram(sorted, format), ...figures.map((value) => element("span.lines", format(value).replace(" ", "\n")))];
 }
 
@@ -63,5 +64,5 @@ export function profileView(context) {
       context.result.columns.map((column, index) => describe(column, index, rows, context.times.find((each) => each.index === index)))));
   }
   draw();
-  return { element: host, update: draw };
+  return { element: host, update: draw, rerun: (source) => ({ sql: summaryQuery(source, context.result.columns), tab: "Table" }) };
 }

@@ -2,7 +2,7 @@
 import { report, run, text } from "./api.js";
 import { reportPage } from "./page.js";
 import { query } from "./session.js";
-import { ask, badge, button, bytes, card, dateTime, duration, element, empty, note, shorten, table } from "./view.js";
+import { ask, badge, button, bytes, card, dateTime, duration, element, empty, note, plural, shorten, table } from "./view.js";
 
 const STATEMENT_LENGTH = 2000;
 
@@ -15,13 +15,20 @@ export function sessionActions({ pid, state }, refresh) {
       "Disconnect", () => signal("pg_terminate_backend"))));
 }
 
+/** Returns a note if pg_stat_activity has withheld the state of some of these sessions. */
+export function hiddenSessions(sessions) {
+  const hidden = sessions.filter((each) => each.state === null).length;
+  return hidden > 0 && note(`You may not see the activity in ${plural(hidden, "session")} of other users. That needs the role pg_read_all_stats.`);
+}
+
 export const showStatements = reportPage("statements", async (refresh) => {
   const sessions = await query(`
     SELECT pid, usename, application_name, host(client_addr) AS address, state, wait_event_type, query,
       extract(epoch FROM clock_timestamp() - CASE WHEN state = 'active' THEN query_start ELSE xact_start END) AS seconds
     FROM pg_catalog.pg_stat_activity
-    WHERE pid <> pg_backend_pid() AND state <> 'idle' ORDER BY seconds DESC NULLS LAST`);
-  const rows = sessions.map((each) => [
+    WHERE pid <> pg_backend_pid() AND state IS DISTINCT FROM 'idle' ORDER BY seconds DESC NULLS LAST`);
+  const hidden = hiddenSessions(sessions);
+  const rows = sessions.filter((each) => each.state !== null).map((each) => [
     each.pid,
     each.usename,
     [each.application_name, each.address].filter(Boolean).join(", "),
@@ -32,7 +39,7 @@ export const showStatements = reportPage("statements", async (refresh) => {
   ]);
   return [card("Running statements", [], rows.length
     ? table(["Session", "User", "Client", "State", ">For", "Statement", ""], rows)
-    : empty("Nothing is running", "Statements and open transactions appear here as they happen."))];
+    : empty(hidden ? "You are running nothing" : "Nothing is running", "Statements and open transactions appear here as they happen."), hidden)];
 });
 
 export const showClients = reportPage("clients", async (refresh) => {

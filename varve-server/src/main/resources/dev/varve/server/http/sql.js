@@ -3,13 +3,15 @@ import { login } from "./api.js";
 import { loadIndexes } from "./catalog.js";
 import { createEditor } from "./editor.js";
 import { mayStore, remember, showHistory } from "./history.js";
+import { lastQuery } from "./rerun.js";
 import { preferView, showResult } from "./result.js";
 import { catalog, refreshCatalog, startSchema } from "./schema.js";
-import { database, quoteText, Session } from "./session.js";
+import { database, quoteName, quoteText, Session } from "./session.js";
 import { splitStatements } from "./statements.js";
 import { ask, button, byId, count, dialog, duration, element, empty, failure, fill, handler, loading, note, plural, shorten, table, tabStore } from "./view.js";
 
 const SIMILAR_ROWS = 20;
+const READ_ONLY_VIOLATION = "25006";
 const KEEPS_CATALOG = /^(SELECT|EXPLAIN|SHOW|SET|BEGIN|FETCH)/;
 const CHANGES_ROWS = /^(INSERT|UPDATE|DELETE|MERGE)/;
 const output = byId("sql-output");
@@ -51,8 +53,8 @@ function describeStatements({ statements, ran, error }, sql) {
   ];
 }
 
-/** Runs `prefix` and `text`. `range` is where the editor has that text, if it does. */
-async function execute(text, range, prefix = "") {
+/** Runs `prefix` and `text` with `run`. `range` is where the editor has that text, if it does. */
+async function execute(text, range, prefix = "", run = (sql) => session.run(sql)) {
   if (running) return;
   const sql = prefix + text;
   const before = editor.text();
@@ -63,14 +65,14 @@ async function execute(text, range, prefix = "") {
   show(clock);
   setRunning(true);
   try {
-    const reply = await session.run(sql);
+    const reply = await run(sql);
     remember(sql, reply.millis, !!reply.error);
     const locate = range && editor.text() === before
       ? (offset, exact) => exact && editor.markError(range.start + Math.max(0, offset - prefix.length)) : undefined;
     const notices = reply.notices.map((notice) => element("pre.notice", notice));
     if (reply.result) {
       const messages = notices.length || reply.ran > 1 ? [...notices, ...describeStatements(reply, sql)] : undefined;
-      dispose = showResult(output, reply, { messages, findSimilar, cancel: () => session.cancel() });
+      dispose = showResult(output, reply, { query: lastQuery(sql, reply.statements), messages, findSimilar, runNew, cancel: () => session.cancel() });
     } else {
       show(reply.error && describeError(reply.error, locate), ...notices, ...describeStatements(reply, sql),
         !reply.error && reply.ran === 0 && note("There was no statement to run."));
@@ -85,8 +87,14 @@ async function execute(text, range, prefix = "") {
   }
 }
 
-const runRange = (range, prefix) => range && execute(editor.text().slice(range.start, range.end), range, prefix);
-const runCurrent = () => runRange(editor.current());
+const runRange = (range, ...how) => execute(editor.text().slice(range.start, range.end), range, ...how);
+
+function runCurrent() {
+  const range = editor.current();
+  if (!range) throw new Error("Put the cursor in a statement, or select one.");
+  return runRange(range);
+}
+
 const runAll = () => runRange({ start: 0, end: editor.text().length });
 
 /** A setting or a temporary table can change what a name without its schema means. */
@@ -98,6 +106,16 @@ async function runNew(sql, view = "Table") {
   await runRange(editor.append(sql));
 }
 
+const confirmAnalysis = () => ask("Run this statement?", [note("Analyzing a statement runs it, including the changes that it makes.")], "Analyze");
+
+/** The text does not show whether a function or a view changes data, so a read-only run finds out. */
+async function runUnlessChanging(sql) {
+  const reply = await session.run(sql, true);
+  if (reply.error?.state !== READ_ONLY_VIOLATION) return reply;
+  if (await confirmAnalysis()) return session.run(sql);
+  throw new Error("The statement was not analyzed. Nothing was changed.");
+}
+
 async function explain(analyze) {
   const range = editor.current();
   const text = range ? editor.text().slice(range.start, range.end) : "";
@@ -105,9 +123,10 @@ async function explain(analyze) {
   if (statements.length !== 1) throw new Error("Put the cursor in one statement, or select one.");
   const { start } = statements[0];
   const own = /^explain\s*(\([^)]*\)|((analy[sz]e|verbose)\b\s*)*)/i.exec(text.slice(start))?.[0].length ?? 0;
-  if (analyze && /\b(insert|update|delete|merge|execute|create)\b/i.test(text)
-    && !(await ask("Run this statement?", [note("Analyzing a statement runs it, including the changes that it makes.")], "Analyze"))) return;
-  await runRange({ start: range.start + start + own, end: range.end }, analyze ? "EXPLAIN ANALYZE " : "EXPLAIN ");
+  const changes = analyze && /\b(insert|update|delete|merge|execute|create)\b/i.test(text);
+  if (changes && !(await confirmAnalysis())) return;
+  await runRange({ start: range.start + start + own, end: range.end }, analyze ? "EXPLAIN ANALYZE " : "EXPLAIN ",
+    analyze && !changes ? runUnlessChanging : undefined);
 }
 
 /** Searches the column's table with the distance of its vector index, so that the index is used. */
@@ -140,7 +159,7 @@ function start() {
   });
   editor.onChange(() => tabStore.set(draft, mayStore(editor.text()) ? editor.text() : ""));
   startSchema({ open: (relation) => openRelation(relation), insert: editor.insert, describe: (name, definition) => dialog(name, element("pre", definition)) });
-  const cancel = () => running && session.cancel();
+  const cancel = () => session.cancel();
   Object.entries({
     run: runCurrent,
     "run-all": runAll,
@@ -153,10 +172,12 @@ function start() {
     "schema-toggle": () => showSchema(byId("schema-toggle").ariaExpanded !== "true"),
   }).forEach(([id, action]) => (byId(id).onclick = handler(action)));
   byId("sql-database").onchange = handler(async ({ target }) => {
-    await execute(`USE "${target.value.replaceAll('"', '""')}"`);
+    await execute(`USE ${quoteName(target.value)}`);
     target.value = database;
   });
-  byId("page-sql").addEventListener("keydown", (event) => event.key === "Escape" && running && handler(cancel)(event));
+  // A button that was clicked may be gone, and the focus with it.
+  addEventListener("keydown", (event) => event.key === "Escape" && (running || session.result?.isReading)
+    && !byId("page-sql").hidden && !document.querySelector("dialog") && handler(cancel)(event));
   addEventListener("beforeunload", (event) => session.inTransaction && event.preventDefault());
   addEventListener("pagehide", session.close);
   const keys = (...names) => element("kbd", names.join("+"));

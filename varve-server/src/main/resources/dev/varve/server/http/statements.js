@@ -36,10 +36,18 @@ export function splitStatements(text) {
   return statements;
 }
 
-/** Returns the statement at an offset: the one around it, one later on its line, or the last before it. */
+/**
+ * Returns the statement at an offset: the one around it, or on its line, or else the one that only
+ * blank lines separate from it. A comment on lines of its own belongs to no statement.
+ */
 export function statementAt(text, offset) {
   const all = splitStatements(text);
-  return all.find(({ start, end }) => start <= offset && offset <= end)
-    ?? all.find(({ start }) => start > offset && !text.slice(offset, start).includes("\n"))
-    ?? all.findLast(({ end }) => end < offset) ?? all[0];
+  const lineEnd = (from) => `${text}\n`.indexOf("\n", from);
+  const isBlank = (from, to) => text.slice(from, to).trim() === "";
+  const previous = all.findLast(({ start }) => start <= offset);
+  const next = all.find(({ start }) => start > offset);
+  if (offset <= previous?.end) return previous;
+  if (next?.start < lineEnd(offset)) return next;
+  if (previous) return isBlank(lineEnd(previous.end), lineEnd(offset)) ? previous : undefined;
+  return next && isBlank(text.slice(0, offset).lastIndexOf("\n") + 1, next.start) ? next : undefined;
 }

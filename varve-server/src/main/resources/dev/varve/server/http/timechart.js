@@ -1,6 +1,6 @@
 // Draws numbers over time. Dragging selects a range, which filters the other views too.
 import { axis, figure, mount, seriesColour, timeAxis } from "./charts.js";
-import { formatTime, rangeFilter } from "./columns.js";
+import { rangeFilter } from "./columns.js";
 import { button, element, field, fill, select } from "./view.js";
 
 const SERIES_MAX = 24;
@@ -42,7 +42,7 @@ export function timeChartView(context) {
 
   const chart = mount(host, (width, height) => {
     const { labels, data, hidden } = lines(context.rows(), choice);
-    const { isTime, name } = choice.x;
+    const { isTime, name, clock, format: formatTime } = choice.x;
     const value = (format) => (_, each) => (each == null ? "–" : format(each));
     hint.textContent = data[0].length === 0 ? "No row passes the filters."
       : hidden ? `${hidden} more groups are not drawn.` : "Drag to select a range; double-click to clear it.";
@@ -52,7 +52,7 @@ export function timeChartView(context) {
       width,
       height,
       padding: [12, 24, 0, 0],
-      tzDate: (seconds) => uPlot.tzDate(new Date(seconds * 1000), "Etc/UTC"),
+      tzDate: (seconds) => uPlot.tzDate(new Date((clock?.(seconds) ?? seconds) * 1000), "Etc/UTC"),
       cursor: { y: false, drag: { setScale: false, dist: 4 } },
       legend: { mount: (_, node) => fill(legend, node) },
       scales: { x: { time: !!isTime } },

@@ -1,5 +1,6 @@
 // Shows and edits the value of a Redis key, or of an entry in a plain keyspace.
 import { decode, escapeByte, pairs, run, text, toBinary, toBytes } from "./api.js";
+import { absent, changeIf, ofType, runIf, unchanged } from "./edits.js";
 import { imageElement, imageFormat, toHex } from "./images.js";
 import { formatJson, isJsonDocument, jsonElement } from "./json.js";
 import { COLLECTIONS } from "./types.js";
@@ -56,21 +57,21 @@ function heading(key, facts, actions) {
 
 const confirmDeletion = (name, action) => ask(`Delete ${shorten(name, 80)}?`, [note("This cannot be undone.")], "Delete", action);
 
-async function documentBody(db, key, act) {
+async function documentBody({ db, key, act, change }) {
   const length = Number((await run(db, ["JSON.DEBUG", "MEMORY", key]))[0].integer);
   const [value] = length > PIECE_BYTES ? [] : await run(db, ["JSON.GET", key]);
   if (typeof value !== "string") return { size: bytes(length), body: [note("The document is too large to show. Read its parts with JSON.GET.")] };
   return {
     size: bytes(length),
-    action: act("Edit", () => askFor("Edit the document", ["Value"], [value], async ([changed]) => {
-      if (!(await run(db, ["JSON.SET", key, "$", changed, "XX"]))[0]) throw new Error("The key no longer exists.");
-    })),
+    action: act("Edit", () => askFor("Edit the document", ["Value"], [value],
+      ([edited]) => change([unchanged(["JSON.GET", key], value)], ["JSON.SET", key, "$", edited]))),
     body: [contents(value, 1600)],
   };
 }
 
-async function stringBody(db, key, act) {
-  const [size, start] = await run(db, ["STRLEN", key], ["GETRANGE", key, 0, PIECE_BYTES - 1]);
+async function stringBody({ db, key, act, change }) {
+  // The digest comes first, so that a change between two pieces also makes an edit fail.
+  const [digest, size, start] = await run(db, ["DIGEST", key], ["STRLEN", key], ["GETRANGE", key, 0, PIECE_BYTES - 1]);
   const length = Number(size.integer);
   let value = start;
   for (let at = PIECE_BYTES; length <= STRING_BYTES_MAX && at < length; at += PIECE_BYTES) {
@@ -79,26 +80,25 @@ async function stringBody(db, key, act) {
   const whole = value.length === length;
   return {
     size: bytes(length),
-    action: whole && act("Edit", () => askFor("Edit the value", ["Value"], [value], async ([changed]) => {
-      if (!(await run(db, ["SET", key, changed, "XX", "KEEPTTL"]))[0]) throw new Error("The key no longer exists.");
-    })),
+    action: whole && act("Edit", () => askFor("Edit the value", ["Value"], [value],
+      ([edited]) => change([unchanged(["DIGEST", key], digest)], ["SET", key, edited, "KEEPTTL"]))),
     body: [contents(value, 1600), !whole && note(`The first ${bytes(value.length)}.`)],
   };
 }
 
-async function collectionBody(db, key, type, act) {
+async function collectionBody({ db, key, act, change }, type) {
   const total = Number((await run(db, [type.size, key]))[0].integer);
   const body = element("div.stack");
   const rows = [];
-  async function change(row, commands, afterwards = []) {
-    await type.check?.(db, key, row);
-    await run(db, ...commands);
-    if (afterwards.length) await run(db, ...afterwards);
+  async function edit(row, values) {
+    const { conditions = [], commands } = await type.edit(db, key, row, values);
+    await change([type.shown(key, row), values[0] !== row[0] && type.free?.(key, values), ...conditions], ...commands);
   }
+  const remove = (row) => change([type.shown?.(key, row)], ...type.remove(key, row));
   const actions = (row) => element("div.bar.actions",
     type.edit && row.every((cell) => typeof cell === "string") && act("Edit", () => askFor(`Edit the ${type.noun}`, type.inputs, type.values?.(row) ?? row,
-      (values) => change(row, type.edit(key, row, values), type.afterEdit?.(key, row, values))), "link"),
-    typeof row[0] === "string" && act("Delete", () => confirmDeletion(`the ${type.noun} ${text(row[0])}`, () => change(row, type.remove(key, row))), "link"));
+      (values) => edit(row, values)), "link"),
+    typeof row[0] === "string" && act("Delete", () => confirmDeletion(`the ${type.noun} ${text(row[0])}`, () => remove(row)), "link"));
   async function load(from) {
     const { rows: page, next } = await type.read(db, key, from);
     rows.push(...page.map((row) => [...row.map((cell) => contents(cell, 320)), actions(row)]));
@@ -108,15 +108,15 @@ async function collectionBody(db, key, type, act) {
   await load();
   return {
     size: plural(total, type.noun),
-    action: act(`Add ${type.noun}`, () => askFor(`New ${type.noun}`, type.inputs, [], (values) => run(db, ...type.add(key, values)))),
+    action: act(`Add ${type.noun}`, () => askFor(`New ${type.noun}`, type.inputs, [], (values) => change([type.free?.(key, values)], type.add(key, values)))),
     body: [body],
   };
 }
 
-function askExpiry(db, key, ttl) {
+function askExpiry({ key, change }, ttl) {
   const seconds = element("input", { type: "number", min: 1, value: ttl > 0 ? ttl : "", placeholder: "Never" });
   return ask("Expiry", [field("Seconds from now; empty for never", seconds)], "Save",
-    () => run(db, seconds.value ? ["EXPIRE", key, seconds.value] : ["PERSIST", key]));
+    () => change([], seconds.value ? ["EXPIRE", key, seconds.value] : ["PERSIST", key]));
 }
 
 /** `changed(removed, added)` is called when the key is deleted or renamed. */
@@ -130,7 +130,9 @@ export async function showKey(db, key, changed) {
     fill(host, empty("The key no longer exists"));
     return;
   }
-  const { size, action, body } = await (COLLECTIONS[name] ? collectionBody(db, key, COLLECTIONS[name], act) : (name === "string" ? stringBody : documentBody)(db, key, act));
+  const change = (conditions, ...commands) => changeIf(db, key, [ofType(key, name), ...conditions.filter(Boolean)], ...commands.filter(Boolean));
+  const shown = { db, key, act, change };
+  const { size, action, body } = await (COLLECTIONS[name] ? collectionBody : name === "string" ? stringBody : documentBody)(shown, COLLECTIONS[name]);
   if (own !== generation) return;
   const hadFocus = host.contains(document.activeElement);
   const rename = ([to]) => to === key || run(db, ["RENAMENX", key, to]).then(([moved]) => {
@@ -139,10 +141,10 @@ export async function showKey(db, key, changed) {
   });
   fill(host, ...heading(key, [badge(name, `type-${name}`), ` ${size} · ${ttl < 0 ? "no expiry" : `expires in ${duration(ttl)}`}`], [
     action,
-    act("Expiry", () => askExpiry(db, key, ttl)),
+    act("Expiry", () => askExpiry(shown, ttl)),
     button("Rename", () => askFor("Rename the key", ["Name"], [key], rename)),
     button("Refresh", refresh),
-    button("Delete", () => confirmDeletion(text(key), () => run(db, ["DEL", key]).then(() => changed(key))), "danger"),
+    button("Delete", () => confirmDeletion(text(key), () => change([], ["DEL", key]).then(() => changed(key))), "danger"),
   ]), ...body);
   if (hadFocus) host.querySelector("button").focus();
 }
@@ -155,10 +157,14 @@ export async function showEntry(keyspace, key, changed) {
     fill(host, empty("The key no longer exists"));
     return;
   }
-  const save = ([edited]) => run(0, ["KV.PUT", keyspace, key, edited]).then(() => showEntry(keyspace, key, changed));
+  // A plain keyspace has no WATCH.
+  const change = (command) => runIf(0, [unchanged(["KV.GET", keyspace, key], value)], command);
+  const refresh = () => showEntry(keyspace, key, changed);
+  const save = ([edited]) => change(["KV.PUT", keyspace, key, edited]).then(refresh);
   fill(host, ...heading(key, [bytes(value.length ?? value.text.length + value.omitted)], [
     typeof value === "string" && button("Edit", () => askFor("Edit the value", ["Value"], [value], save)),
-    button("Delete", () => confirmDeletion(text(key), () => run(0, ["KV.DEL", keyspace, key]).then(() => changed(key))), "danger"),
+    button("Refresh", refresh),
+    button("Delete", () => confirmDeletion(text(key), () => change(["KV.DEL", keyspace, key]).then(() => changed(key))), "danger"),
   ]), contents(value, 1600));
 }
 
@@ -176,9 +182,8 @@ export async function createKey({ db, keyspace }) {
   const created = await ask("New key", [name.element, !keyspace && field("Type", type), values], "Create", async () => {
     const key = name.read();
     const entered = inputs.map((input) => input.read());
-    const [found] = await run(db ?? 0, keyspace ? ["KV.GET", keyspace, key] : ["EXISTS", key]);
-    if (found !== null && found.integer !== "0") throw new Error("A key with this name exists.");
-    await run(db ?? 0, ...(keyspace ? [["KV.PUT", keyspace, key, ...entered]] : COLLECTIONS[type.value]?.add(key, entered) ?? [["SET", key, ...entered, "NX"]]));
+    if (keyspace) await runIf(0, [absent("key", ["KV.GET", keyspace, key], null)], ["KV.PUT", keyspace, key, ...entered]);
+    else await changeIf(db, key, [absent("key", ["EXISTS", key])], COLLECTIONS[type.value]?.add(key, entered) ?? ["SET", key, ...entered]);
   });
   return created ? name.read() : undefined;
 }

@@ -77,29 +77,53 @@ export function dialog(title, ...children) {
   return node;
 }
 
-/** Asks for input or consent, and resolves to whether `action` ran. Its failure keeps the dialog open. */
-export function ask(title, children, verb, action = () => {}) {
+/**
+ * Asks for input or consent, and resolves to whether `action` ran. Its failure keeps the dialog open.
+ * While it runs, the dialog stays, and Cancel calls `stop(ended)` if there is one.
+ */
+export function ask(title, children, verb, action = () => {}, stop = undefined) {
   const problem = element("p.error", { role: "alert" });
   const confirm = element(/^(Delete|Disconnect)/.test(verb) ? "button.danger" : "button.primary", verb);
-  const form = element("form.stack", ...children, problem,
-    element("div.bar.actions", button("Cancel", () => node.close()), confirm));
+  const cancel = button("Cancel", () => (running ? stop?.(running) : node.close()));
+  const form = element("form.stack", ...children, problem, element("div.bar.actions", cancel, confirm));
   const node = dialog(title, form);
+  let running;
+  node.oncancel = node.lastChild.onclick = (event) => {
+    event.preventDefault();
+    cancel.click();
+  };
   return new Promise((resolve) => {
-    node.addEventListener("close", () => resolve(false));
-    form.onsubmit = async (event) => {
-      event.preventDefault();
-      if (confirm.ariaBusy === "true") return;
-      confirm.ariaBusy = "true";
+    node.addEventListener("close", () => Promise.resolve(running).then(() => resolve(false)));
+    async function perform() {
       try {
         await action();
         resolve(true);
         node.close();
       } catch (error) {
-        problem.textContent = error.message;
+        if (node.open) problem.textContent = error.message;
+        else showProblem(error.message);
       }
-      confirm.ariaBusy = null;
+    }
+    form.onsubmit = async (event) => {
+      event.preventDefault();
+      if (running) return;
+      problem.textContent = "";
+      confirm.ariaBusy = "true";
+      cancel.ariaDisabled = !stop;
+      await (running = perform());
+      running = confirm.ariaBusy = cancel.ariaDisabled = null;
     };
   });
+}
+
+/** Resolves to whether a promise settles within a time. */
+export const settlesWithin = (promise, millis) =>
+  Promise.race([promise.then(() => true, () => true), new Promise((resolve) => setTimeout(resolve, millis, false))]);
+
+/** Repeats `stop` until some work has `ended`, because a request to stop can overtake the one that starts it. */
+export async function insist(stop, ended) {
+  do await stop();
+  while (!(await settlesWithin(ended, 300)));
 }
 
 function scaled(value, base, units) {

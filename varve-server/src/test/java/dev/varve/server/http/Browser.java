@@ -178,6 +178,19 @@ final class Browser implements AutoCloseable {
         .perform();
   }
 
+  /// Stands in for the network until the result is run. `body` is that of an asynchronous function
+  /// with the request's `path` and `options`, `send()`, and the promise `restored`.
+  Runnable intercept(String body) {
+    script(
+        """
+        const [real, { promise: restored, resolve }] = [fetch, Promise.withResolvers()];
+        window.restore = () => resolve(window.fetch = real);
+        window.fetch = async (path, options, send = () => real(path, options)) => { %s };
+        """
+            .formatted(body));
+    return () -> script("restore()");
+  }
+
   /// Waits for a download, and deletes it.
   String downloaded(String name) {
     Path file = downloads.resolve(name);

@@ -10,37 +10,11 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
 import javax.imageio.ImageIO;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /// Uses the workbench's SQL page in a browser.
-abstract class EditorPage {
-  private static final String EDITOR = "document.querySelector('.CodeMirror').CodeMirror";
-  private static final String OUTPUT = "#sql-output";
-
-  private Workbench workbench;
-  private Browser browser;
-
-  @BeforeEach
-  void start(Workbench shared) {
-    workbench = shared;
-    browser = workbench.open("sql");
-  }
-
-  private void write(String text) {
-    browser.awaitTrue("document.getElementById('cancel').hidden");
-    browser.script(
-        "const e = " + EDITOR + "; e.setValue(arguments[0]); e.focus(); e.execCommand('goDocEnd')",
-        text);
-  }
-
-  private void run(String script, String expected) {
-    write(script);
-    browser.click("Run all");
-    browser.awaitText(OUTPUT, expected);
-  }
-
+abstract class EditorPage extends Editor {
   @Test
   void the_tree_and_the_completion_know_the_schema() {
     run(

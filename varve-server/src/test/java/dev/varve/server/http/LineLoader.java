@@ -46,7 +46,7 @@ public final class LineLoader implements FileLoader {
       throws IOException {
     String table = table(request);
     List<String> lines = Files.readAllLines(request.file());
-    destination.session().execute("CREATE TABLE " + table + " (line TEXT)").close();
+    destination.session().execute("CREATE TABLE IF NOT EXISTS " + table + " (line TEXT)").close();
     for (String line : lines) {
       destination.session().execute("INSERT INTO " + table + " VALUES (?)", line).close();
     }

@@ -13,11 +13,23 @@ class WorkbenchTest {
   class Sql extends EditorPage {}
 
   @Nested
+  class Actions extends EditorActions {}
+
+  @Nested
+  class Results extends WholeResults {}
+
+  @Nested
   class Load extends LoadPage {}
 
   @Nested
   class Keys extends KeysPages {}
 
   @Nested
+  class Edits extends KeyEdits {}
+
+  @Nested
   class Server extends ServerPages {}
+
+  @Nested
+  class Status extends TrueStatus {}
 }

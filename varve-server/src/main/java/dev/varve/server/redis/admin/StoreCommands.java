@@ -29,6 +29,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -76,10 +77,11 @@ final class StoreCommands {
         "Verifies every file, or with TABLES the SQL indexes, and returns a JSON report.",
         StoreCommands::verify);
     table.add(
-        "varve|backup name [FULL] [EVERY-COMMIT]",
+        "varve|backup name [FULL] [EVERY-COMMIT] | name CANCEL",
         -3,
         ADMIN + " audit:5",
-        "Adds a backup under the configured directory and returns a JSON report.",
+        "Adds a backup under the configured directory and returns a JSON report. CANCEL stops those"
+            + " with this name that have not ended, and returns their number.",
         StoreCommands::backup);
     table.add(
         "varve|backups",
@@ -201,11 +203,24 @@ final class StoreCommands {
   }
 
   private static Reply backup(Call call, Args args) {
+    Maintenance maintenance = call.service.server.maintenance();
+    String name = args.text(2);
+    if (args.size() == 4 && args.is(3, "cancel")) {
+      return Reply.of(maintenance.requestedBackups().cancel(name));
+    }
     Set<String> flags = flags(args, 3, "full", "every-commit");
     BackupOptions options =
         new BackupOptions(flags.contains("full"), flags.contains("every-commit"), null);
-    Maintenance maintenance = call.service.server.maintenance();
-    return call.offload(maintenance, () -> Texts.json(maintenance.backup(args.text(2), options)));
+    var request = maintenance.requestedBackups().create(name, maintenance);
+    return call.offload(
+        request,
+        () -> {
+          try {
+            return Texts.json(maintenance.backup(name, options, request::isCancelled));
+          } catch (CancellationException _) {
+            throw CommandException.error("the backup was cancelled");
+          }
+        });
   }
 
   private static String rotateKey(RedisService service) {
