@@ -50,7 +50,9 @@ final class Arrivals {
     boolean continues(long nanos, long time) {
       long elapsed = (nanos - startNanos) / 1000;
       long advanced = time - startTime;
-      boolean fits = time >= newest && Math.abs(advanced - elapsed) <= SECOND + elapsed / 10;
+      // Two unrelated backfills that are days apart can agree within a tenth.
+      long drift = steady ? elapsed / 10 : Math.min(elapsed / 10, DELAY_MICROS);
+      boolean fits = time >= newest && Math.abs(advanced - elapsed) <= SECOND + drift;
       steady |= fits && advanced >= 2 * SECOND;
       return fits;
     }
