@@ -7,7 +7,7 @@ import dev.varve.sql.setting.SettingTable;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.syntax.Statement;
 import dev.varve.sql.type.SqlType;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -154,7 +154,7 @@ public final class Prepared {
     Prepared known = variants.get(variant);
     if (known == null) {
       if (variants.isEmpty() || variants.size() == CustomPlans.PLANS_MAX) {
-        variants = new IdentityHashMap<>(2);
+        variants = new HashMap<>(2);
       }
       known = new Prepared(variant, context);
       if (Objects.requireNonNull(program.variants).contains(variant)) {

@@ -435,7 +435,7 @@ public final class TableWriter implements StatementWriter {
   /// neither assigns nor reads may hold [KeptFields].
   public boolean assign(byte[] key, @Nullable Object[] row, Assignment assignment) {
     boolean[] needed = needsWholeRows() ? null : assignment.needed(rows.rules);
-    return needed != null && context.tuning().allows(Shortcut.PATCHED_ROWS)
+    return (needed != null && context.tuning().allows(Shortcut.PATCHED_ROWS))
         ? update(key, row, assignment.guard, null, needed)
         : update(key, row, assignment.guard);
   }
