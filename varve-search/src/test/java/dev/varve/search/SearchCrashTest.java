@@ -188,7 +188,12 @@ class SearchCrashTest {
                         cut(faults, "seed " + seed + " at " + operation);
                       }
                     }))) {
-      workload.accept(sql, random);
+      try {
+        workload.accept(sql, random);
+      } finally {
+        // No image can open while a database closes, so the cuts of closing must not wait for one.
+        images.release(Integer.MAX_VALUE / 2);
+      }
     }
     checkAll();
     assertTrue(operations.get() > 5 * oneIn, "too few power cuts");
