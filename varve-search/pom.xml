@@ -88,6 +88,9 @@
             <configuration>
               <arguments combine.children="append">
                 <argument>--link</argument>
+                <argument>--api</argument>
+                <argument>dev.varve.</argument>
+                <argument>search</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.search</argument>
                 <argument>dev.varve.sql,java.logging,jdk.management,org.apache.lucene.core,org.apache.lucene.analysis.common</argument>

@@ -1,5 +1,6 @@
 package dev.varve.search;
 
+import static dev.varve.search.index.Manifests.isObsolete;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,10 +22,6 @@ final class ConversionTest {
   static final List<String> INDEXES = List.of("words", "near");
 
   @TempDir Path directory;
-
-  static boolean isObsolete(Sql sql, String index) {
-    return Manifest.decode(sql.stored().get(sql.keys(index, 1).from())).isObsolete();
-  }
 
   @BeforeEach
   void create() {

@@ -20,7 +20,7 @@ import java.util.zip.GZIPInputStream;
 import org.apache.lucene.util.VectorUtil;
 
 /// Readers for public data sets, and measures of result quality.
-final class Datasets {
+public final class Datasets {
   /// Ranks the SciFact abstracts in table `t` for one query.
   static final String SEARCH =
       "SELECT id, MATCH(s) AGAINST(?1) AS score FROM t WHERE MATCH(s) AGAINST(?1) ORDER BY score"
@@ -32,11 +32,11 @@ final class Datasets {
     return OutsideData.path("data", name);
   }
 
-  static float[] gaussian(Random random, int dimensions) {
+  public static float[] gaussian(Random random, int dimensions) {
     return Casts.vector(dimensions, _ -> random.nextGaussian());
   }
 
-  static double recall(List<Long> found, List<Long> exact) {
+  public static double recall(List<Long> found, List<Long> exact) {
     return exact.isEmpty()
         ? 1
         : (double) exact.stream().filter(found::contains).count() / exact.size();
@@ -64,13 +64,11 @@ final class Datasets {
   }
 
   /// Finds the ten nearest allowed positions by brute force.
-  static List<Long> nearest(List<float[]> base, float[] query, IntPredicate allowed) {
+  public static List<Long> nearest(List<float[]> base, float[] query, IntPredicate allowed) {
     return IntStream.range(0, base.size())
         .filter(allowed)
-        .mapToLong(
-            i ->
-                (long) Float.floatToIntBits(VectorUtil.squareDistance(base.get(i), query)) << 32
-                    | i)
+        .mapToLong(i ->
+            (long) Float.floatToIntBits(VectorUtil.squareDistance(base.get(i), query)) << 32 | i)
         .sorted()
         .limit(10)
         .mapToObj(packed -> packed & 0xffffffffL)
@@ -83,16 +81,15 @@ final class Datasets {
     try (Sql sql = new Sql()) {
       new String(read(shared("scifact/" + file)), UTF_8)
           .lines()
-          .forEach(
-              line -> {
-                List<Object> row =
-                    sql.rows(
-                            "SELECT (j ->> '_id')::bigint, concat_ws(' ', j ->> 'title', j ->>"
-                                + " 'text') FROM (SELECT ?::json AS j) x",
-                            line)
-                        .getFirst();
-                texts.put((Long) row.get(0), (String) row.get(1));
-              });
+          .forEach(line -> {
+            List<Object> row =
+                sql.rows(
+                        "SELECT (j ->> '_id')::bigint, concat_ws(' ', j ->> 'title', j ->>"
+                            + " 'text') FROM (SELECT ?::json AS j) x",
+                        line)
+                    .getFirst();
+            texts.put((Long) row.get(0), (String) row.get(1));
+          });
     }
     return texts;
   }
@@ -101,15 +98,14 @@ final class Datasets {
   static double ndcg(Function<String, List<Long>> search) throws IOException {
     List<String> judgements = Files.readAllLines(shared("scifact/qrels-test.tsv"));
     return sciFact("queries-test.jsonl").entrySet().stream()
-        .mapToDouble(
-            query -> {
-              List<Long> relevant =
-                  judgements.stream()
-                      .filter(line -> line.startsWith(query.getKey() + "\t"))
-                      .map(line -> Long.valueOf(line.split("\t", -1)[1]))
-                      .toList();
-              return gain(search.apply(query.getValue()), relevant) / gain(relevant, relevant);
-            })
+        .mapToDouble(query -> {
+          List<Long> relevant =
+              judgements.stream()
+                  .filter(line -> line.startsWith(query.getKey() + "\t"))
+                  .map(line -> Long.valueOf(line.split("\t", -1)[1]))
+                  .toList();
+          return gain(search.apply(query.getValue()), relevant) / gain(relevant, relevant);
+        })
         .average()
         .orElseThrow();
   }

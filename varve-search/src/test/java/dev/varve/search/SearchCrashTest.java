@@ -10,6 +10,7 @@ import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
 import dev.varve.kv.StoreOptions;
+import dev.varve.search.index.Manifests;
 import dev.varve.sql.session.Database;
 import java.nio.file.Path;
 import java.util.List;
@@ -149,7 +150,7 @@ class SearchCrashTest {
             Notes.change(sql, random);
             states.add(dump(sql));
             sql.optimize(index);
-            assertFalse(ConversionTest.isObsolete(sql, index));
+            assertFalse(Manifests.isObsolete(sql, index));
             Notes.change(sql, random);
             states.add(dump(sql));
             sql.database().store().flush();
@@ -244,10 +245,7 @@ class SearchCrashTest {
       Notes.insert(sql, 3);
       for (String index : List.of("words", "near")) {
         sql.optimize(index);
-        Manifest manifest = Manifest.decode(sql.stored().get(sql.keys(index, 1).from()));
-        assertEquals(
-            manifest.files().values().stream().mapToLong(Manifest.File::blocks).sum(),
-            sql.stored().count(sql.keys(index, 2)));
+        assertEquals(Manifests.blocks(sql, index), sql.stored().count(sql.keys(index, 2)));
       }
       sql.verify();
       return state;

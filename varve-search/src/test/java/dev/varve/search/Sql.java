@@ -15,12 +15,12 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /// A database and a session, with results as text.
-record Sql(Database database, Session session) implements AutoCloseable {
-  Sql() {
+public record Sql(Database database, Session session) implements AutoCloseable {
+  public Sql() {
     this(Database.inMemory());
   }
 
-  Sql(Database database) {
+  public Sql(Database database) {
     this(database, database.session());
   }
 
@@ -35,11 +35,11 @@ record Sql(Database database, Session session) implements AutoCloseable {
     }
   }
 
-  List<Long> ids(String sql, Object... parameters) {
+  public List<Long> ids(String sql, Object... parameters) {
     return rows(sql, parameters).stream().map(row -> (Long) row.getFirst()).toList();
   }
 
-  String run(String sql, Object... parameters) {
+  public String run(String sql, Object... parameters) {
     return rows(sql, parameters).stream()
         .flatMap(List::stream)
         .map(String::valueOf)
@@ -56,7 +56,7 @@ record Sql(Database database, Session session) implements AutoCloseable {
     assertTrue(plan.contains(part), plan);
   }
 
-  void load(String insert, int count, IntFunction<Object[]> row) {
+  public void load(String insert, int count, IntFunction<Object[]> row) {
 
     for (int first = 0; first < count; first += 500) {
       session.begin();
@@ -71,12 +71,12 @@ record Sql(Database database, Session session) implements AutoCloseable {
     return ids("SELECT optimize_index(?)", index).getFirst();
   }
 
-  Keyspace stored() {
+  public Keyspace stored() {
     return database.store().findLayerKeyspace("sql", "btree").orElseThrow();
   }
 
   /// Returns the keys of an index's change records (0), manifest (1) or blocks (2).
-  KeyRange keys(String index, int part) {
+  public KeyRange keys(String index, int part) {
     int space =
         session.schema().findIndexOwner(index).indexes().stream()
             .filter(i -> i.name().equals(index))
@@ -87,7 +87,7 @@ record Sql(Database database, Session session) implements AutoCloseable {
     return KeyRange.prefix(new byte[] {(byte) space, (byte) part});
   }
 
-  void verify() {
+  public void verify() {
     assertEquals(List.of(), database.verify().problems());
   }
 

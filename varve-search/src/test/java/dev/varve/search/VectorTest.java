@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.kv.Advice;
 import dev.varve.kv.Store;
+import dev.varve.search.extension.SimdAdvice;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Tests what `build/FinishJar.java` adds to the jars. It is skipped if the build made no jars.
 final class PackagedJarsTest {
   private static final String DRIVER = "dev.varve.sql.jdbc.VarveDriver";
-  private static final String SEARCH = "dev.varve.search.SearchExtension";
+  private static final String SEARCH = "dev.varve.search.extension.SearchExtension";
   private static final String JTS = "org.locationtech.jts";
   private static final int JAVA_11 = 55;
   private static final String PROGRAM =
