@@ -44,6 +44,7 @@ class ArchitectureTest {
           "storage.remote",
           "storage.changes",
           "storage.write",
+          "storage.verify",
           "storage.schema",
           "storage.series",
           "storage.outbox",

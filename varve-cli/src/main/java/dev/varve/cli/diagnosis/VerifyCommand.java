@@ -12,7 +12,7 @@ import dev.varve.kv.VerifyReport;
 import dev.varve.server.redis.client.RemoteStore;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.storage.Storage;
-import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.verify.TableVerifier;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;

@@ -1,7 +1,7 @@
 package dev.varve.server.sql;
 
 import dev.varve.kv.UsageException;
-import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.verify.TableVerifier;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import java.util.List;

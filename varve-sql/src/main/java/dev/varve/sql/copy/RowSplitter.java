@@ -1,7 +1,7 @@
 package dev.varve.sql.copy;
 
 import dev.varve.sql.catalog.Column;
-import dev.varve.sql.storage.SpooledBytes;
+import dev.varve.sql.memory.SpooledBytes;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

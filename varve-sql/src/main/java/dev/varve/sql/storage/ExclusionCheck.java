@@ -8,6 +8,7 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.MergedEntries;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.txn.ExclusionClaims;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @threads safe
 public final class IndexKeys {
-  final Index index;
+  public final Index index;
 
   private final Table table;
   private final RowRules.@Nullable Expression predicate;
@@ -50,7 +50,7 @@ public final class IndexKeys {
   /// The operators of an exclusion constraint after those with `=`, each on a row of two values.
   private final List<RowRules.Expression> operators = new ArrayList<>();
 
-  IndexKeys(Table table, Index index, RowRules.Compiler compiler) {
+  public IndexKeys(Table table, Index index, RowRules.Compiler compiler) {
     this.table = table;
     this.index = index;
     String condition = index.shape().predicate();
@@ -172,7 +172,8 @@ public final class IndexKeys {
 
   /// Returns the keys of a row's entries in a secondary index. The row key is appended unless the
   /// rest is unique at all times.
-  Collection<byte[]> entries(StatementContext context, @Nullable Object[] row, byte[] rowKey) {
+  public Collection<byte[]> entries(
+      StatementContext context, @Nullable Object[] row, byte[] rowKey) {
     if (index.isInverted()) {
       return termEntries(source(context, row), rowKey);
     }

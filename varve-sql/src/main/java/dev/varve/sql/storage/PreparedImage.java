@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.MessageWriter;
 import dev.varve.sql.storage.row.TimeRanges;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.ExclusionClaims;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSetContents;

@@ -15,6 +15,7 @@ import dev.varve.sql.catalog.UserTypes;
 import dev.varve.sql.shard.MessageReader;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.txn.AdvisoryLocks;
+import dev.varve.sql.txn.ExclusionClaims;
 import dev.varve.sql.txn.LockMode;
 import dev.varve.sql.txn.WriteSet;
 import java.util.ArrayList;

@@ -11,6 +11,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.shard.Sequencer;
+import dev.varve.sql.storage.column.BandScans;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.Entries;
@@ -111,7 +112,7 @@ public final class ReadView {
     return CatalogRecords.digest(catalog());
   }
 
-  KeyspaceView catalog() {
+  public KeyspaceView catalog() {
     return atSnapshot(store.catalog().keyspace);
   }
 

@@ -2,6 +2,7 @@ package dev.varve.sql.storage;
 
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.shard.ShardRole;
+import dev.varve.sql.storage.commit.KeyCommits;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.txn.WriteScan;
 import dev.varve.sql.txn.WriteSet;

@@ -30,7 +30,7 @@ import java.util.Map;
 /// then, so that they are deleted after a rollback or a crash.
 ///
 /// @threads safe
-final class SegmentUploads {
+public final class SegmentUploads {
   private static final byte KIND = 'u';
   private static final byte FORMAT = 1;
 
@@ -145,7 +145,7 @@ final class SegmentUploads {
   }
 
   /// Returns the numbers of a space's uploads.
-  static List<Long> pending(KeyspaceView catalog, Space space) {
+  public static List<Long> pending(KeyspaceView catalog, Space space) {
     KeyRange keys = KeyRange.closed(key(space, 0), key(space, Long.MAX_VALUE));
     return catalog.entries(keys, Integer.MAX_VALUE).stream()
         .map(entry -> ByteBuffer.wrap(entry.key()).getLong(5))

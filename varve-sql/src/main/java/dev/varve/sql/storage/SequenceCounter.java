@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// recovered from it, cannot repeat the step's value. A record of a later position covers several.
 ///
 /// @threads safe; a thread that holds its monitor takes no other
-final class SequenceCounter {
+public final class SequenceCounter {
   private static final int AHEAD_MIN = 32;
   private static final int AHEAD_MAX = 4096;
   private static final long BUSY_NANOS = 1_000_000_000;
@@ -57,7 +57,7 @@ final class SequenceCounter {
     return sequence;
   }
 
-  synchronized Position position() {
+  public synchronized Position position() {
     return new Position(last, called);
   }
 
@@ -116,7 +116,7 @@ final class SequenceCounter {
   }
 
   /// Returns whether a sequence at a position has yet to pass a value.
-  static boolean isAhead(Sequence sequence, Position position, long value) {
+  public static boolean isAhead(Sequence sequence, Position position, long value) {
     return value == position.last()
         ? !position.called()
         : (value > position.last()) == (sequence.increment() > 0);

@@ -8,6 +8,7 @@ import dev.varve.kv.Snapshot;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.storage.column.BandScans;
 import dev.varve.sql.storage.column.SeriesEntries;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.commit.Committer;
@@ -16,6 +17,7 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.RowCodec;
 import dev.varve.sql.storage.row.SeriesKey;
+import dev.varve.sql.txn.ExclusionClaims;
 import dev.varve.sql.txn.RowCounts;
 import dev.varve.sql.txn.SharedSpace;
 import dev.varve.sql.txn.WriteScan;
@@ -47,7 +49,7 @@ public final class SpaceState extends SharedSpace {
   public final ScanCounts indexScans = new ScanCounts();
 
   volatile @Nullable RowRules rules;
-  volatile @Nullable SequenceCounter sequence;
+  public volatile @Nullable SequenceCounter sequence;
   volatile @Nullable Consumer<WriteSet> onLeave;
 
   /// What is kept in step with the commits of this store, and so is dropped by a follower.

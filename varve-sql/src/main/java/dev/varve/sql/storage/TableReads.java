@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.monitor.ScanCounts;
+import dev.varve.sql.storage.column.BandScans;
 import dev.varve.sql.storage.row.BandChoice;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;

@@ -16,6 +16,7 @@ import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.ModeLock;
+import dev.varve.sql.txn.RowChanged;
 import dev.varve.sql.txn.WriteSet;
 import dev.varve.sql.txn.WriteSet.Node;
 import dev.varve.sql.type.ByteStrings;

@@ -3,11 +3,11 @@ package dev.varve.sql.upgrade;
 import dev.varve.kv.Isolation;
 import dev.varve.sql.storage.CatalogRecords;
 import dev.varve.sql.storage.Interrupts;
-import dev.varve.sql.storage.SequenceColumns;
 import dev.varve.sql.storage.SequenceRecords;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.row.PieceReference;
+import dev.varve.sql.storage.verify.SequenceColumns;
 import dev.varve.sql.type.Names;
 import java.util.List;
 

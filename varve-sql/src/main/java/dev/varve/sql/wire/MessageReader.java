@@ -6,7 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.varve.kv.Store;
 import dev.varve.sql.copy.CopyOptions;
 import dev.varve.sql.memory.LargeValues;
-import dev.varve.sql.storage.SpooledBytes;
+import dev.varve.sql.memory.SpooledBytes;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.Utf8;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.sql.session.FaultScenario.Mode;
 import dev.varve.sql.storage.Cancellation;
-import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.verify.TableVerifier;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.FaultPoint;

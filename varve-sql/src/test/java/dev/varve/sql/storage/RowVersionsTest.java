@@ -13,6 +13,7 @@ import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.TableEngine;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
+import dev.varve.sql.storage.commit.KeyCommits;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.shard.TestShards;
 import dev.varve.sql.tuning.Threshold;

@@ -2,7 +2,7 @@ package dev.varve.server.pg.arrow;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.varve.sql.storage.SpooledBytes;
+import dev.varve.sql.memory.SpooledBytes;
 import dev.varve.sql.type.ArrayValue;
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.RowType;

@@ -1,7 +1,7 @@
 package dev.varve.server.pg.arrow;
 
 import dev.varve.sql.copy.CopySource;
-import dev.varve.sql.storage.SpooledBytes;
+import dev.varve.sql.memory.SpooledBytes;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;

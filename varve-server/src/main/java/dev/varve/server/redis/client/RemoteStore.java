@@ -20,7 +20,7 @@ import dev.varve.kv.StoreOptions;
 import dev.varve.kv.StoreStats;
 import dev.varve.kv.VerifyReport;
 import dev.varve.server.reply.Reply;
-import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.verify.TableVerifier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,7 @@ import dev.varve.sql.plan.Rels;
 import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.Var;
-import dev.varve.sql.storage.RowChanged;
+import dev.varve.sql.txn.RowChanged;
 import dev.varve.sql.type.Values;
 import java.util.HashMap;
 import java.util.HashSet;

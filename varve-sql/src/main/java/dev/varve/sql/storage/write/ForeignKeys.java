@@ -11,7 +11,6 @@ import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema.Reference;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.shard.ShardRole;
-import dev.varve.sql.storage.ParentKeys;
 import dev.varve.sql.storage.SpaceState;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.TableRows;

@@ -21,7 +21,7 @@ import dev.varve.sql.shard.ShardLink;
 import dev.varve.sql.shard.WaitingThread;
 import dev.varve.sql.storage.SqlStore;
 import dev.varve.sql.storage.Storage;
-import dev.varve.sql.storage.TableVerifier;
+import dev.varve.sql.storage.verify.TableVerifier;
 import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.HashSlots;
 import dev.varve.sql.type.SqlException;

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.write;
 
 import static java.util.Objects.requireNonNull;
 
@@ -8,6 +8,7 @@ import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
@@ -97,16 +98,13 @@ public final class ParentKeys {
               .map(level)
               .find(
                   found.partitionKey().parts().stream()
-                      .map(
-                          part -> {
-                            Object value =
-                                values[
-                                    names.indexOf(
-                                        level.columns().get(part.position(level)).name())];
-                            return part.type().isInteger()
-                                ? value
-                                : Casts.convert(value, part.type().base().unconstrained());
-                          })
+                      .map(part -> {
+                        Object value =
+                            values[names.indexOf(level.columns().get(part.position(level)).name())];
+                        return part.type().isInteger()
+                            ? value
+                            : Casts.convert(value, part.type().base().unconstrained());
+                      })
                       .toArray());
     }
     return found == null

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.commit;
 
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.storage.row.Keys;
@@ -11,8 +11,8 @@ import org.jspecify.annotations.NullMarked;
 ///
 /// @threads safe
 @NullMarked
-final class KeyCommits {
-  final int slots;
+public final class KeyCommits {
+  public final int slots;
 
   /// For each slot: the hash of its last key, that key's commit, and the last one of another key.
   private long[] table = {};
@@ -20,11 +20,11 @@ final class KeyCommits {
   /// The last commit for all keys of a space, by its id.
   private final Map<Integer, Long> spaces = new HashMap<>();
 
-  KeyCommits(int slots) {
+  public KeyCommits(int slots) {
     this.slots = slots;
   }
 
-  synchronized void note(long hash, long commit) {
+  public synchronized void note(long hash, long commit) {
     if (table.length == 0) {
       table = new long[3 * slots];
     }
@@ -36,15 +36,15 @@ final class KeyCommits {
     table[at + 1] = commit;
   }
 
-  synchronized void noteAll(Space space, long commit) {
+  public synchronized void noteAll(Space space, long commit) {
     spaces.put(space.id(), commit);
   }
 
-  synchronized void forget(Space space) {
+  public synchronized void forget(Space space) {
     spaces.remove(space.id());
   }
 
-  synchronized boolean mayFollow(byte[] key, long commit) {
+  public synchronized boolean mayFollow(byte[] key, long commit) {
     long hash = Keys.hash(0, key);
     int at = 3 * Math.floorMod(hash, slots);
     return spaces.getOrDefault(Keys.spaceId(key), 0L) > commit

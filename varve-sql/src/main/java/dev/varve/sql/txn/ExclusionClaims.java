@@ -1,6 +1,5 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.txn;
 
-import dev.varve.sql.txn.WriteSet;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,25 +13,25 @@ import org.jspecify.annotations.Nullable;
 /// counts only while its transaction holds its lock, so a rollback need not remove it.
 ///
 /// @threads safe
-final class ExclusionClaims {
+public final class ExclusionClaims {
   /// @param group the key of the parts in which conflicting rows are equal
   /// @param lock a key that no entry or other claim has
   @SuppressWarnings("ArrayRecordComponent") // Claims are equal only to themselves.
-  record Claim(WriteSet owner, byte[] group, byte[] lock, @Nullable Object[] values) {}
+  public record Claim(WriteSet owner, byte[] group, byte[] lock, @Nullable Object[] values) {}
 
   private final Map<WriteSet, List<Claim>> claims = new HashMap<>();
   private long lastNumber;
 
-  synchronized long nextNumber() {
+  public synchronized long nextNumber() {
     return ++lastNumber;
   }
 
-  synchronized int count(WriteSet owner) {
+  public synchronized int count(WriteSet owner) {
     return claims.getOrDefault(owner, List.of()).size();
   }
 
   /// Adds a claim and returns null, or returns another transaction's claim that conflicts with it.
-  synchronized @Nullable Claim add(Claim claim, Predicate<@Nullable Object[]> conflicts) {
+  public synchronized @Nullable Claim add(Claim claim, Predicate<@Nullable Object[]> conflicts) {
     for (Map.Entry<WriteSet, List<Claim>> each : claims.entrySet()) {
       if (each.getKey() != claim.owner) {
         for (Claim other : each.getValue()) {
@@ -46,25 +45,25 @@ final class ExclusionClaims {
     return null;
   }
 
-  synchronized List<Claim> of(WriteSet owner) {
+  public synchronized List<Claim> of(WriteSet owner) {
     return List.copyOf(claims.getOrDefault(owner, List.of()));
   }
 
   /// Adds a claim of a prepared transaction, which may be from before a restart.
-  synchronized void inherit(Claim claim) {
+  public synchronized void inherit(Claim claim) {
     lastNumber =
         Math.max(lastNumber, ByteBuffer.wrap(claim.lock).getLong(claim.lock.length - Long.BYTES));
     claims.computeIfAbsent(claim.owner, _ -> new ArrayList<>()).add(claim);
   }
 
-  synchronized void remove(Claim claim) {
+  public synchronized void remove(Claim claim) {
     List<Claim> list = claims.get(claim.owner);
     if (list != null) {
       list.remove(claim);
     }
   }
 
-  synchronized void removeAll(WriteSet owner) {
+  public synchronized void removeAll(WriteSet owner) {
     claims.remove(owner);
   }
 }

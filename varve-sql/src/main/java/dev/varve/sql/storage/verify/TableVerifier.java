@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.verify;
 
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
@@ -7,10 +7,15 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.catalog.Validity;
+import dev.varve.sql.storage.DerivedKind;
+import dev.varve.sql.storage.IndexKeys;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
+import dev.varve.sql.storage.write.ParentKeys;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -101,7 +106,9 @@ public final class TableVerifier {
       }
       return Stream.of(
           new IndexKeys(
-              table, index, context.transaction.store.compiler(context.schema().homeOf(table))));
+              table,
+              index,
+              context.transaction().store().compiler(context.schema().homeOf(table))));
     } catch (SqlException e) {
       String subject = index.isOrdered() ? "index " + Names.quote(index.name()) + ": " : "";
       notices.add("not checked: " + subject + e.getMessage());
@@ -117,7 +124,7 @@ public final class TableVerifier {
           "errors in row order, zone maps or size",
           SeriesVerifier.faults(context, table));
     }
-    if (context.transaction.store.hasPieces(table.space())) {
+    if (context.transaction().store().hasPieces(table.space())) {
       checkPieces(table);
     }
     List<IndexKeys> indexes =
@@ -233,7 +240,7 @@ public final class TableVerifier {
   private void countDifferences(Table table, IndexKeys keys) {
     Index index = keys.index;
     long stray = 0;
-    try (Entries entries = context.view.entries(index.space(), Keys.all(index.space()), false)) {
+    try (Entries entries = context.view().entries(index.space(), Keys.all(index.space()), false)) {
       while (entries.next()) {
         stray++;
       }

@@ -1,9 +1,11 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.verify;
 
 import dev.varve.kv.Cursor;
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Table;
+import dev.varve.sql.storage.SegmentUploads;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.column.Segment;
 import dev.varve.sql.storage.column.SeriesView;
 import dev.varve.sql.storage.row.SeriesKey;
@@ -16,14 +18,14 @@ final class SeriesVerifier {
 
   /// Returns the number of faults found.
   static long faults(StatementContext context, Table table) {
-    return context.view.series(table.space()).bands().stream()
+    return context.view().series(table.space()).bands().stream()
         .mapToLong(band -> faults(context, table, band))
         .sum();
   }
 
   private static long faults(StatementContext context, Table table, SeriesView view) {
     long outside = view.measure(KeyRange.prefix(view.partPrefix));
-    for (long number : SegmentUploads.pending(context.view.catalog(), table.space())) {
+    for (long number : SegmentUploads.pending(context.view().catalog(), table.space())) {
       outside -= view.measure(view.partKeys(number));
     }
     long inside = view.measure(KeyRange.of(view.rowPrefix, view.sizeKey));

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.txn;
 
 import dev.varve.sql.catalog.Table;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.memory;
 
 import dev.varve.kv.SpillFile;
 import dev.varve.kv.Store;

@@ -1,10 +1,7 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.column;
 
 import dev.varve.kv.KeyRange;
 import dev.varve.sql.catalog.Space;
-import dev.varve.sql.storage.column.SeriesChain;
-import dev.varve.sql.storage.column.SeriesEntries;
-import dev.varve.sql.storage.column.SeriesMerge;
 import dev.varve.sql.storage.row.BandMerge;
 import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Entries;
@@ -14,13 +11,13 @@ import java.util.List;
 import java.util.function.Function;
 
 /// Combines the scans of several [bands][Bands].
-final class BandScans {
+public final class BandScans {
   private BandScans() {}
 
   /// Returns the entries of some ranges, each of which lies in one band.
   ///
   /// @param sorted whether they must come in the order of their fields
-  static Entries of(
+  public static Entries of(
       Space space,
       List<KeyRange> ranges,
       boolean reverse,
@@ -49,7 +46,7 @@ final class BandScans {
 
   /// Returns the entries of a range in key order. Each band of a time series needs a scan of its
   /// own.
-  static Entries of(
+  public static Entries of(
       Space space, KeyRange range, boolean reverse, Function<KeyRange, Entries> open) {
     assert !Bands.isAny(space, range) : "read a search without its bands";
     return space.columnar()

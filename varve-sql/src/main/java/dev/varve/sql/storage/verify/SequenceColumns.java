@@ -1,4 +1,4 @@
-package dev.varve.sql.storage;
+package dev.varve.sql.storage.verify;
 
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.catalog.Entry;
@@ -6,6 +6,10 @@ import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Sequence;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.function.SequenceAccess.Position;
+import dev.varve.sql.storage.RowCursor;
+import dev.varve.sql.storage.SequenceCounter;
+import dev.varve.sql.storage.SpaceState;
+import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.type.Values;
 import java.util.ArrayList;
@@ -60,7 +64,7 @@ public final class SequenceColumns {
   private void compare(Sequence sequence, Table table, Column column) {
     OptionalLong furthest = furthest(sequence, table, table.columnIndex(column.name()));
     // The position is read after the snapshot, so it covers the values that concurrent rows took.
-    SpaceState state = context.transaction.store.find(sequence.space());
+    SpaceState state = context.transaction().store().find(sequence.space());
     SequenceCounter counter = state == null ? null : state.sequence;
     if (furthest.isEmpty() || counter == null) {
       return;
