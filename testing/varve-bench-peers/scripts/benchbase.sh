@@ -7,7 +7,9 @@ benchbase=$(cd "${BENCHBASE:?must name the directory of benchbase.jar}" && pwd) 
 . "$(dirname "$0")/postgresql-servers.sh"
 
 java=$(sh -c '. "$0" && echo "$jdk"' "$scripts/../../../varve-cli/src/dist/lib/launcher.sh")/bin/java
-seconds=${SECONDS_EACH:-15} rounds=${ROUNDS:-5}
+seconds=${SECONDS_EACH:-8} rounds=${ROUNDS:-4}
+cases=${CASES:-tpcc:2 smallbank:0.2 seats:0.1 auctionmark:0.1 otmetrics:0.1 tatp:1 voter:1 twitter:1
+  wikipedia:1 epinions:1 ycsb:1}
 ln -s "$benchbase/config" "$benchbase/data" .
 
 # client SERVER OPTION...: the quick compiler leaves the cores to the servers.
@@ -23,7 +25,7 @@ client() {
 
 echo '| Workload | First round: Varve, tps | PostgreSQL | Ratio | Warm: Varve, tps | PostgreSQL | Ratio |'
 echo '|---|--:|--:|--:|--:|--:|--:|'
-for each in ${CASES:-tpcc:2 smallbank:0.2 seats:0.1 auctionmark:0.1}; do
+for each in $cases; do
   name=${each%:*} scale=${each#*:}
   rm -f ./*.tps
   for server in varve postgres; do
@@ -39,5 +41,8 @@ for each in ${CASES:-tpcc:2 smallbank:0.2 seats:0.1 auctionmark:0.1}; do
   done
   awk -v row="$name" -v a="$(head -n 1 varve.tps)" -v b="$(head -n 1 postgres.tps)" \
     -v c="$(median <(tail -n 3 varve.tps))" -v d="$(median <(tail -n 3 postgres.tps))" \
-    'BEGIN {printf "| %s | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |\n", row, a, b, a / b, c, d, c / d}'
+    'BEGIN {printf "| %s | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |\n", row, a, b, a / b, c, d, c / d}' |
+    tee -a rows
 done
+awk -F '|' '{first += log($5); warm += log($8)}
+  END {printf "| geometric mean | | | %.2f | | | %.2f |\n", exp(first / NR), exp(warm / NR)}' rows

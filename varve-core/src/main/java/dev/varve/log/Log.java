@@ -110,7 +110,7 @@ public final class Log implements AutoCloseable {
             options.groupBatchMax(),
             options.groupWait(),
             recovered.knownDurable(),
-            Thread::yield);
+            new GroupFill(SyncGroup::yieldProcessor));
   }
 
   /// How many lanes writers may use.

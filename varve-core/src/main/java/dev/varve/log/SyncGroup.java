@@ -45,14 +45,7 @@ final class SyncGroup {
     }
   }
 
-  /// With this many waiting for one sync, others are likely to be about to commit.
-  private static final int CROWD = 3;
-
-  /// The leaders of so many later syncs let them run first.
-  private static final int CROWDED_SYNCS = 8;
-
   private final Sync sync;
-  private final Runnable giveWay;
   private final int batchMax;
   private final long waitNanos;
 
@@ -64,11 +57,10 @@ final class SyncGroup {
   private volatile long durableThrough;
 
   // Guarded by the lock.
-  private int crowdedSyncs;
+  private final GroupFill fill;
 
-  /// @param giveWay lets the threads run that are waiting for a processor
-  SyncGroup(Sync sync, int batchMax, Duration wait, long durableThrough, Runnable giveWay) {
-    this.giveWay = giveWay;
+  SyncGroup(Sync sync, int batchMax, Duration wait, long durableThrough, GroupFill fill) {
+    this.fill = fill;
     this.sync = sync;
     this.batchMax = batchMax;
     this.waitNanos = wait.toNanos();
@@ -146,7 +138,7 @@ final class SyncGroup {
           event.waiting = waiting.get();
         }
         durableThrough = Math.max(durableThrough, sync.run());
-        crowdedSyncs = waiting.get() >= CROWD ? CROWDED_SYNCS : Math.max(0, crowdedSyncs - 1);
+        fill.afterSync(waiting.get());
         if (event != null) {
           event.durableThrough = durableThrough;
           event.commit();
@@ -158,11 +150,18 @@ final class SyncGroup {
     }
   }
 
-  /// Lets the group fill. Giving way costs nothing while a processor is free.
+  /// Yields the processor, and returns the nanoseconds until the caller ran again.
+  static long yieldProcessor() {
+    long began = System.nanoTime();
+    Thread.yield();
+    return System.nanoTime() - began;
+  }
+
+  /// Lets the group fill.
   private void gather() {
     if (waitNanos == 0) {
-      if (crowdedSyncs > 0 && waiting.get() < batchMax) {
-        giveWay.run();
+      if (waiting.get() < batchMax) {
+        fill.beforeSync();
       }
       return;
     }

@@ -18,7 +18,7 @@ final class SyncGroupTest {
   private static final long PATIENCE_SECONDS = 20;
 
   private static SyncGroup group(SyncGroup.Sync sync) {
-    return new SyncGroup(sync, 1000, Duration.ZERO, 0, Thread::yield);
+    return new SyncGroup(sync, 1000, Duration.ZERO, 0, new GroupFill(SyncGroup::yieldProcessor));
   }
 
   private static Thread start(Runnable work) {
@@ -77,7 +77,8 @@ final class SyncGroupTest {
           }
           return given.get();
         };
-    group[0] = new SyncGroup(sync, batchMax, Duration.ZERO, 0, yields::incrementAndGet);
+    group[0] =
+        new SyncGroup(sync, batchMax, Duration.ZERO, 0, new GroupFill(yields::incrementAndGet));
     while (given.get() < 20) {
       group[0].await(given.incrementAndGet());
     }
