@@ -151,14 +151,24 @@ public final class Activities {
   public synchronized boolean isIdleSince(Instant time) {
     return lastClosed.isBefore(time)
         && all().stream()
-            .noneMatch(
-                each ->
-                    each.isActive() || each.inTransaction() || !each.stateChange().isBefore(time));
+            .noneMatch(each ->
+                each.isActive() || each.inTransaction() || !each.stateChange().isBefore(time));
   }
 
   /// Returns when the store's tables were opened.
   public Instant started() {
     return started;
+  }
+
+  /// Returns whether more than `count` sessions have begun a statement since a time.
+  public boolean areBusy(int count, long sinceMillis) {
+    int busy = 0;
+    for (LockOwner session : open.values()) {
+      if (session.activity().recentMillis() >= sinceMillis && ++busy > count) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Returns the open sessions.

@@ -48,6 +48,17 @@ final class ActivitiesTest {
   }
 
   @Test
+  void only_sessions_with_a_recent_statement_are_busy() {
+    activities.add(new Interrupts());
+    activities.add(session);
+    assertFalse(activities.areBusy(0, earlier.toEpochMilli()));
+    session.activity().startRequest("SELECT 1");
+    assertTrue(activities.areBusy(0, earlier.toEpochMilli()));
+    assertFalse(activities.areBusy(1, earlier.toEpochMilli()));
+    assertFalse(activities.areBusy(0, later.toEpochMilli()));
+  }
+
+  @Test
   void sessions_are_idle_only_without_requests_and_transactions() {
     assertTrue(activities.isIdleSince(earlier));
     activities.add(session);

@@ -13,6 +13,7 @@ import dev.varve.sql.storage.WorkerPool;
 import dev.varve.sql.storage.row.BandChoice;
 import dev.varve.sql.storage.row.IndexRange;
 import dev.varve.sql.storage.row.Keys;
+import dev.varve.sql.txn.Activities;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -28,6 +29,12 @@ public final class KeyPieces {
   private static final int PIECES_MAX = 32 * WorkerPool.THREADS_MAX;
   private static final int PIECE_ROWS = 64 << 10;
   private static final int DEPTH_MAX = 64;
+
+  /// While other sessions keep the processors busy, a scan must be this many times larger.
+  private static final int BUSY_FACTOR = 8;
+
+  /// A session counts as busy for this long after it has begun a statement.
+  private static final long BUSY_MILLIS = 10;
 
   private final Table table;
   private final int[] columns;
@@ -79,9 +86,17 @@ public final class KeyPieces {
   }
 
   private static boolean applies(StatementContext statement, Table table, int[] columns) {
-    return isLarge(statement, table, statement.rowCount(table))
+    return pays(statement, table, statement.rowCount(table))
         && !statement.hasOwnWrites(table)
         && !VirtualColumns.among(table, columns);
+  }
+
+  /// Dividing a scan of a few megabytes costs about as much CPU time as reading it.
+  private static boolean pays(StatementContext statement, Table table, long rows) {
+    Activities sessions = statement.transaction().store().activities();
+    return isLarge(statement, table, rows / BUSY_FACTOR)
+        || (isLarge(statement, table, rows)
+            && !sessions.areBusy(WorkerPool.THREADS_MAX, System.currentTimeMillis() - BUSY_MILLIS));
   }
 
   private @Nullable KeyPieces divide(StatementContext statement, List<KeyRange> parts) {
@@ -97,7 +112,10 @@ public final class KeyPieces {
             .toArray();
     long rows = Arrays.stream(counts).sum();
     double pieces = Math.clamp(rows / PIECE_ROWS, PIECES_MIN, PIECES_MAX);
-    for (int i = 0; i < counts.length && isLarge(statement, table, rows); i++) {
+    if (!pays(statement, table, rows)) {
+      return null;
+    }
+    for (int i = 0; i < counts.length; i++) {
       halve(statement, parts.get(i), counts[i], pieces / counts.length, 0);
     }
     return ranges.size() > 1 ? this : null;
