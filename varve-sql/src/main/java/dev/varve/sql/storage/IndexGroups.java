@@ -70,6 +70,7 @@ public final class IndexGroups {
       return;
     }
     Space space = index.space();
+    context.observe(table.space());
     try (RowCursor cursor =
         IndexedRows.cursor(context, table, index, context.entries(space, rest, reverse), columns)) {
       if (cursor.next()) {

@@ -47,16 +47,17 @@ final class IndexedRows implements UnaryOperator<byte[]> {
     return row;
   }
 
-  /// Returns the rows of an ordered index's entries, without fetching them if the entries suffice.
+  /// Returns the rows of some [entries][TableReads#indexEntries], without fetching them if the
+  /// entries suffice.
   static RowCursor cursor(
       StatementContext context, Table table, Index index, Entries entries, int[] columns) {
     if (index.holdsRows()) {
-      return context.reads().cursor(table, entries, columns);
+      return context.reads().decode(table, entries, columns);
     }
     IndexedRows fetch = new IndexedRows(context, table, columns);
     return context
         .reads()
-        .cursor(
+        .decode(
             table,
             KeyRows.covers(table, index, columns) && context.tuning().allows(Shortcut.INDEX_ONLY)
                 ? new KeyRows(entries, table, index, columns, fetch)

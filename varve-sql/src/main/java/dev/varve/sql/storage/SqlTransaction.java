@@ -605,6 +605,18 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     }
   }
 
+  /// Notes that a result depends on a range of a space whose entries are stored one by one.
+  void observe(Space space, KeyRange range) {
+    hasRead = true;
+    if (interrupts.tracksReads()) {
+      SpaceState state = store.find(space);
+      long last = state == null ? store.unsynced.last : state.lastCommit;
+      if (last > interrupts.observed) {
+        interrupts.observe(store.unsynced.lastWriter(range, last));
+      }
+    }
+  }
+
   /// Returns whether a bulk operation should commit now to stay well within the memory limit.
   public boolean isLarge() {
     long bytes = reserved() + (sink != null ? sink.flushedBytes() : 0);

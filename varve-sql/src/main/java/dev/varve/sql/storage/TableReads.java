@@ -124,7 +124,7 @@ public record TableReads(StatementContext context) {
       return fetch(table, List.of(), columns);
     }
     return IndexedRows.cursor(
-        context, table, index, entries(table, index.space(), keys, reverse, bands), columns);
+        context, table, index, indexEntries(table, index, keys, reverse, bands), columns);
   }
 
   /// Scans one range after another.
@@ -141,7 +141,7 @@ public record TableReads(StatementContext context) {
             context.checkCancelled();
             KeyRange keys = Keys.range(table, index, ranges.next());
             if (keys != null) {
-              return entries(table, index.space(), keys, reverse, bands);
+              return indexEntries(table, index, keys, reverse, bands);
             }
           }
           return null;
@@ -176,6 +176,11 @@ public record TableReads(StatementContext context) {
   /// Decodes the chosen columns of stored rows.
   public RowCursor cursor(Table table, Entries entries, int[] columns) {
     context.observe(table.space());
+    return decode(table, entries, columns);
+  }
+
+  /// Like [#cursor], for entries whose reading has been noted.
+  RowCursor decode(Table table, Entries entries, int[] columns) {
     RowCursor cursor =
         new RowCursor(
             context,
@@ -186,6 +191,17 @@ public record TableReads(StatementContext context) {
             columns);
     context.keep(cursor);
     return cursor;
+  }
+
+  /// Returns a range of an ordered index, and notes that the result depends on it.
+  Entries indexEntries(
+      Table table, Index index, KeyRange range, boolean reverse, BandChoice bands) {
+    if (table.space().columnar() || index.space().banded()) {
+      context.observe(table.space());
+    } else {
+      context.transaction.observe(index.space(), range);
+    }
+    return entries(table, index.space(), range, reverse, bands);
   }
 
   /// Returns the entries of a search in one of a table's spaces.
