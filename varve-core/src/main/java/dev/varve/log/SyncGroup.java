@@ -151,6 +151,7 @@ final class SyncGroup {
   }
 
   /// Yields the processor, and returns the nanoseconds until the caller ran again.
+  @SuppressWarnings("ThreadPriorityCheck") // Only the size of a group depends on the scheduler.
   static long yieldProcessor() {
     long began = System.nanoTime();
     Thread.yield();
