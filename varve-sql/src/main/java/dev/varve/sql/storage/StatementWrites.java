@@ -25,7 +25,7 @@ public final class StatementWrites {
   public enum OnChange {
     /// The statement becomes [stale][StatementContext#isStale].
     RESTART,
-    /// [RowChanged] is thrown, unless the row may have moved.
+    /// `RowChanged` is thrown, unless the row may have moved.
     REPORT,
     /// Nothing, because the caller has the latest values.
     ACCEPT
