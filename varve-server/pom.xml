@@ -174,7 +174,7 @@
               <arguments combine.children="append">
                 <argument>--api</argument>
                 <argument>dev.varve.</argument>
-                <argument>server,server.command,server.config,server.datatype,server.reply,server.stats</argument>
+                <argument>server,server.cluster,server.command,server.config,server.datatype,server.reply,server.stats</argument>
                 <argument>--module</argument>
                 <argument>dev.varve.server</argument>
                 <argument>dev.varve.sql,dev.varve.lua,java.management,java.naming,jdk.net,com.dynatrace.hash4j,io.netty.common,io.netty.buffer,io.netty.transport,io.netty.codec,io.netty.codec.http,io.netty.handler,micrometer.core,micrometer.registry.prometheus,io.prometheus.metrics.model,tools.jackson.databind,org.apache.arrow.format,typesafe.config</argument>
