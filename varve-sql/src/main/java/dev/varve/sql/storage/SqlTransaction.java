@@ -397,8 +397,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   }
 
   /// Runs one statement atomically. At `READ COMMITTED`, `body` runs again if the schema has
-  /// changed after its snapshot, or a row that it cannot test again. The context is then closed,
-  /// unless [StatementContext#keepOpen] was called.
+  /// changed after its snapshot, or if a changed row cannot be tested again. The context is then
+  /// closed, unless [StatementContext#keepOpen] was called.
   public <T> T run(long lastInsertId, Function<StatementContext, T> body) {
     return StatementAttempts.run(this, lastInsertId, body);
   }
