@@ -143,7 +143,11 @@ public final class LsmEngine implements Engine {
       ingests.increment();
       return;
     }
-    state.now().active().apply(sequence, mutation);
+    Memtable active = state.now().active();
+    if (sequence != active.largestSequence()) {
+      active.dropReplaced(context.visibility(), epochs);
+    }
+    active.apply(sequence, mutation);
     if (mutation.kind() == MutationReader.Kind.PUT) {
       emptyRanges.put(sequence, mutation);
     } else {
@@ -172,7 +176,10 @@ public final class LsmEngine implements Engine {
   @Override
   public void finish(long sequence) {
     state.completeIngest();
-    if (state.now().active().memoryBytes() >= Math.min(bufferLimit, settings.memtableBytes())) {
+    Memtable active = state.now().active();
+    // Reused space counts too, since recovery must replay everything that is not flushed.
+    if (active.memoryBytes() >= bufferLimit
+        || active.memoryBytes() + active.reusedBytes() / 4 >= settings.memtableBytes()) {
       state.seal();
       long _ = filled.incrementAndGet();
       flush.request();
@@ -257,7 +264,7 @@ public final class LsmEngine implements Engine {
           }
         }
         hidden = Math.max(hidden, memtable.rangeTombstoneCovering(key, at));
-        int found = memtable.find(key, at);
+        int found = sequence == LATEST ? memtable.find(key, at) : memtable.findIfKept(key, at);
         if (found != 0) {
           memtableGets.increment();
           return memtable.isTombstone(found) || memtable.sequence(found) < hidden

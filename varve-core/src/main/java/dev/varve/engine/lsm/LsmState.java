@@ -31,7 +31,6 @@ final class LsmState {
   /** Files that were replaced while the epoch was this. */
   private record Retired(FileSet files, long epoch) {}
 
-  private final MemoryBudget budget;
   private final ReaderEpochs epochs;
   private final EngineServices services;
 
@@ -45,7 +44,7 @@ final class LsmState {
   private volatile boolean closed;
 
   LsmState(MemoryBudget budget, ReaderEpochs epochs, EngineServices services) {
-    this.budget = budget;
+
     this.epochs = epochs;
     this.services = services;
     this.state = new ReadState(new Memtable(0, budget), List.of(), List.of(), FileSet.empty());
@@ -54,6 +53,10 @@ final class LsmState {
   /// The state now. Its files are safe within a look.
   ReadState now() {
     return state;
+  }
+
+  ReaderEpochs epochs() {
+    return epochs;
   }
 
   boolean isClosed() {
@@ -67,7 +70,7 @@ final class LsmState {
       Memtable active = state.active();
       if (!closed && !active.isEmpty()) {
         active.seal();
-        state = state.withSealed(new Memtable(memtables++, budget));
+        state = state.withSealed(active.successor(memtables++));
       }
     } finally {
       lock.unlock();

@@ -1,5 +1,6 @@
 package dev.varve.engine.lsm;
 
+import dev.varve.base.ReaderEpochs;
 import dev.varve.engine.EngineContext;
 import dev.varve.engine.lsm.compaction.Superseded;
 import dev.varve.engine.lsm.memtable.Memtable;
@@ -22,12 +23,14 @@ final class NewerWrites implements Superseded {
 
   private final long oldestReader;
   private final List<Memtable> memtables;
+  private final ReaderEpochs epochs;
   private final FileSet files;
   private final SstableLookup lookup = new SstableLookup();
 
   private NewerWrites(long oldestReader, LsmState state) {
     this.oldestReader = oldestReader;
     this.memtables = state.now().memtables();
+    this.epochs = state.epochs();
     this.files = state.hold();
   }
 
@@ -49,14 +52,8 @@ final class NewerWrites implements Superseded {
       return false;
     }
     byte[] key = Arrays.copyOfRange(array, offset, offset + length);
-    for (Memtable memtable : memtables) {
-      if (memtable.rangeTombstoneCovering(key, oldestReader) > sequence) {
-        return true;
-      }
-      int found = memtable.find(key, oldestReader);
-      if (found != 0 && memtable.sequence(found) > sequence) {
-        return true;
-      }
+    if (isHiddenInMemory(key, sequence)) {
+      return true;
     }
     for (SstableRun run : files.runs()) {
       int file = run.fileOf(key);
@@ -69,6 +66,22 @@ final class NewerWrites implements Superseded {
       }
     }
     return false;
+  }
+
+  private boolean isHiddenInMemory(byte[] key, long sequence) {
+    int token = epochs.enter();
+    try {
+      for (Memtable memtable : memtables) {
+        int found = memtable.findIfKept(key, oldestReader);
+        if ((found != 0 && memtable.sequence(found) > sequence)
+            || memtable.rangeTombstoneCovering(key, oldestReader) > sequence) {
+          return true;
+        }
+      }
+      return false;
+    } finally {
+      epochs.exit(token);
+    }
   }
 
   @Override

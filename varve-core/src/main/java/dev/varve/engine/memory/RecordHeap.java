@@ -4,6 +4,7 @@ import dev.varve.base.Background;
 import dev.varve.base.Bytes;
 import dev.varve.base.ReaderEpochs;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.SizeClasses;
 import dev.varve.kv.ByteSlice;
 import dev.varve.kv.LimitException;
 import java.lang.invoke.VarHandle;

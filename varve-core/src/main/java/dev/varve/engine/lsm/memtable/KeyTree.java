@@ -5,6 +5,7 @@ import dev.varve.base.Prefetch;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.KeyBatch;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the newest record of a key: a B+Tree from keys to addresses.
 ///
@@ -33,6 +34,12 @@ final class KeyTree {
    * What [#locate] found: a slot, or -1 less a rank; [#NO_PREFIX] when the key lacks the prefix.
    */
   private int located;
+
+  /// The leaf of [#located]. Only a key that is not in the tree also has a [#path].
+  private long[] locatedLeaf = {};
+
+  /// Null until [#expectOverwrites].
+  private @Nullable SlotHints hints;
 
   private static final int NO_PREFIX = Integer.MIN_VALUE;
 
@@ -64,17 +71,31 @@ final class KeyTree {
     return Leaf.find((long[]) node, arena, key, offset, length);
   }
 
-  /// Prefetches the leaves of some keys together, and returns whether they were scattered.
+  /// Makes locating the keys that are in the tree faster from now on, and adding keys slower.
+  void expectOverwrites() {
+    hints = new SlotHints(this::account);
+  }
+
+  /// Prefetches what locating some keys will read, and returns whether that was scattered.
   boolean prefetch(KeyBatch keys) {
-    long[][] leaves = new long[keys.count()][];
+    int[] hinted = new int[keys.count()];
+    if (hints != null) {
+      for (int i = 0; i < hinted.length; i++) {
+        hinted[i] = SlotHints.hash(keys.array(), keys.offset(i), keys.length(i));
+      }
+      hints.prefetch(hinted, hinted.length, arena);
+    }
+    long[][] leaves = new long[hinted.length][];
     int distinct = 0;
     for (int i = 0; i < leaves.length; i++) {
-      Object node = root;
-      while (node instanceof Inner inner) {
-        node = inner.child(inner.childFor(arena, keys.array(), keys.offset(i), keys.length(i)));
+      if (hinted[i] == 0) {
+        Object node = root;
+        while (node instanceof Inner inner) {
+          node = inner.child(inner.childFor(arena, keys.array(), keys.offset(i), keys.length(i)));
+        }
+        leaves[i] = (long[]) node;
       }
-      leaves[i] = (long[]) node;
-      distinct += i > 0 && leaves[i] == leaves[i - 1] ? 0 : 1;
+      distinct += hinted[i] == 0 && i > 0 && leaves[i] == leaves[i - 1] ? 0 : 1;
     }
     Prefetch.words(leaves);
     return distinct > leaves.length / 4;
@@ -82,25 +103,43 @@ final class KeyTree {
 
   /// As [#find], for the writer: remembers the place for [#set].
   int locate(byte[] key, int offset, int length) {
-    path.descend(root, arena, key, offset, length);
-    return locateInLeaf(key, offset, length);
+    SlotHints known = hints;
+    if (known == null) {
+      return descend(key, offset, length);
+    }
+    int hash = SlotHints.hash(key, offset, length);
+    int hint = known.find(hash);
+    int record = known.record(hint);
+    if (record != 0 && arena.hasKey(key, offset, length, record)) {
+      locatedLeaf = known.leaf(hint);
+      located = SlotHints.slot(hint);
+      return record;
+    }
+    record = descend(key, offset, length);
+    // A new key will take the next slot, unless its leaf is full.
+    int slot = record == 0 ? Leaf.count(locatedLeaf) : located;
+    if (slot < Leaf.CAPACITY_MAX) {
+      known.put(hash, locatedLeaf, slot);
+    }
+    return record;
   }
 
-  private int locateInLeaf(byte[] key, int offset, int length) {
-    long[] leaf = path.leaf();
-    if (!Leaf.sharesPrefix(leaf, key, offset, length)) {
+  private int descend(byte[] key, int offset, int length) {
+    path.descend(root, arena, key, offset, length);
+    locatedLeaf = path.leaf();
+    if (!Leaf.sharesPrefix(locatedLeaf, key, offset, length)) {
       located = NO_PREFIX;
       return 0;
     }
-    located = Leaf.locate(leaf, arena, key, offset, length);
-    return located < 0 ? 0 : Leaf.address(leaf, located);
+    located = Leaf.locate(locatedLeaf, arena, key, offset, length);
+    return located < 0 ? 0 : Leaf.address(locatedLeaf, located);
   }
 
   /// Makes `address` the newest record of its key, which is the one located last and stands in
   /// `key`.
   void set(byte[] key, int offset, int length, int address) {
     if (located >= 0) {
-      Leaf.setAddress(path.leaf(), located, address);
+      Leaf.setAddress(locatedLeaf, located, address);
       return;
     }
     while (!insert(key, offset, length, address)) {
@@ -153,6 +192,11 @@ final class KeyTree {
     long[] left = half(leaf, addresses, 0, middle);
     long[] right = half(leaf, addresses, middle, addresses.length);
     long bytes = HeapLayout.bytesOf(left) + HeapLayout.bytesOf(right) - HeapLayout.bytesOf(leaf);
+    redirectHints(left);
+    if (hints != null) {
+      hints.putAll(left, arena);
+      hints.putAll(right, arena);
+    }
     split(left, addresses[middle], right, bytes);
   }
 
@@ -169,7 +213,14 @@ final class KeyTree {
 
   private void replaceLeaf(long[] replacement) {
     account(HeapLayout.bytesOf(replacement) - HeapLayout.bytesOf(path.leaf()));
+    redirectHints(replacement);
     put(path.depth() - 1, replacement);
+  }
+
+  private void redirectHints(long[] replacement) {
+    if (hints != null) {
+      hints.replace(path.leaf(), replacement);
+    }
   }
 
   /** Makes `node` what the path's node at `level` refers to; level -1 stands above the root. */
@@ -183,6 +234,7 @@ final class KeyTree {
 
   /** Puts two nodes in the place of the path's leaf, which take `bytes` more than it. */
   private void split(Object newLeft, int newSeparator, Object newRight, long bytes) {
+    arena.keep(newSeparator);
     Object left = newLeft;
     int separator = newSeparator;
     Object right = newRight;

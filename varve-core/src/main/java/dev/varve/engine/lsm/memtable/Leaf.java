@@ -12,7 +12,7 @@ final class Leaf {
   /* Structure. A leaf is one long[], so that a search touches few pages:
    *
    *   0           control: version << 8 | count
-   *   1           shape: skip << 8 | capacity
+   *   1           shape: number << 40 | skip << 8 | capacity
    *   2           order: a byte for each rank, the slot of the key with that rank
    *   .. +c/8     heads: by slot, the eight bytes of the key behind the first `skip`, with the sign
    *               turned so that the order of signed longs is the order of the bytes; shorter keys
@@ -47,6 +47,7 @@ final class Leaf {
   private static final long VERSION_ONE = 1L << 8;
   private static final int CAPACITY_MASK = 0xFF;
   private static final int SKIP_SHIFT = 8;
+  private static final int NUMBER_SHIFT = 40;
   private static final long SIGN = Long.MIN_VALUE;
 
   /** How often a reader tries to copy the order before it sorts by itself. */
@@ -108,6 +109,16 @@ final class Leaf {
   /// How many bytes all keys share.
   static int skip(long[] leaf) {
     return (int) (leaf[SHAPE] >>> SKIP_SHIFT);
+  }
+
+  /// Returns the number by which [SlotHints] knows the leaf, or 0. For the writer.
+  static int number(long[] leaf) {
+    return (int) (leaf[SHAPE] >>> NUMBER_SHIFT);
+  }
+
+  /// Sets the number of a leaf that has none. Readers use only the other bits of its word.
+  static void setNumber(long[] leaf, int number) {
+    leaf[SHAPE] |= (long) number << NUMBER_SHIFT;
   }
 
   private static int heads(long[] leaf) {

@@ -3,20 +3,24 @@ package dev.varve.engine.lsm.memtable;
 import dev.varve.base.BranchNode;
 import dev.varve.base.HeapLayout;
 import dev.varve.base.Invariants;
+import dev.varve.base.ReaderEpochs;
 import dev.varve.cache.MemoryBudget;
 import dev.varve.engine.KeyBatch;
+import dev.varve.engine.Visibility;
 import dev.varve.kv.KeyRange;
 import dev.varve.kv.MutationReader;
+import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/// What was written last to a keyspace, in memory, in key order, with every revision of a key.
+/// What was written last to a keyspace, in memory, in key order, with every revision of a key that
+/// a reader may need. See [#dropReplaced].
 ///
-/// An entry is named by an `int`, as [#find] gives it; 0 is none. Names stay good until the
-/// memtable is no longer in use.
+/// An entry is named by an `int`, as [#find] gives it; 0 is none. A name stays valid while its
+/// reader holds a pin or stays in a reader epoch.
 ///
 /// @threads one writer at a time, which calls [#apply], [#seal] and [#close]; any number of
 ///   readers, which never wait for it nor for each other
@@ -27,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 ///   the order is of 64 keys, too large to be replaced by one store, and readers have a way without
 ///   it
 public final class Memtable implements AutoCloseable {
-  /* Structure. Records (RecordArena) are written once. A B+Tree (KeyTree) leads from a key to its
+  /* Structure. Records (RecordArena) are written once, and reused when unreachable. A B+Tree (KeyTree) leads from a key to its
    * newest record, each record to the revision before. Ranges (RangeTombstones) are a persistent
    * tree.
    *
-   * I1: a record is complete before its address is released, and does not change afterwards.
+   * I1: a record is complete before its address is released, and does not change while a
+   *     reader can reach it.
    * I2: the records of a key have falling sequence numbers from its newest on. The last mutation of a
    *     commit on a key takes the place of the ones before: its record links past them.
    * I3: a reader at sequence number s, taken after commit s was applied, sees all of what commits up
@@ -59,6 +64,12 @@ public final class Memtable implements AutoCloseable {
   /** The tree of a smaller memtable is usually in the processor's cache. */
   private static final int PREFETCH_ENTRIES_MIN = 1 << 15;
 
+  /// A memtable expects overwrites once they are more than one entry in this many.
+  private static final int ENTRIES_PER_OVERWRITE = 4;
+
+  /// Fewer overwrites are not worth hints, and fewer replaced records not a look at the pins.
+  private static final int OVERWRITES_MIN = 32;
+
   private static final byte[] LEAST_KEY = {};
 
   private final long number;
@@ -76,6 +87,9 @@ public final class Memtable implements AutoCloseable {
   private int[] commitRecords = new int[COMMIT_RECORDS_MIN];
 
   private int commitRecordCount;
+
+  private long overwrites;
+  private boolean expectsOverwrites;
 
   /// An empty one. `number` tells it from others; memory is taken from `budget`.
   public Memtable(long number, MemoryBudget budget) {
@@ -124,6 +138,26 @@ public final class Memtable implements AutoCloseable {
     }
   }
 
+  /// Lets later commits reuse the space of all replaced revisions, unless a pin precedes the last
+  /// commit. A key that is overwritten again and again then takes the memory of one entry. Call it
+  /// between commits.
+  ///
+  /// @param epochs those in which every reader without a pin stays
+  public void dropReplaced(Visibility visibility, ReaderEpochs epochs) {
+    long largest = figures.getPlain(LARGEST_SEQUENCE);
+    if (arena.replacedCount() >= OVERWRITES_MIN && visibility.visibleThrough() >= largest) {
+      VarHandle.fullFence();
+      if (visibility.oldestPinned() >= largest) {
+        arena.raiseFloor(largest, epochs);
+      }
+    }
+  }
+
+  /// Returns the bytes that were written into the space of dropped revisions. For the writer.
+  public long reusedBytes() {
+    return arena.reusedBytes();
+  }
+
   /// Implements [dev.varve.engine.Engine#prefetch].
   public boolean prefetch(KeyBatch keys) {
     return figures.getPlain(ENTRIES) >= PREFETCH_ENTRIES_MIN && tree.prefetch(keys);
@@ -160,7 +194,8 @@ public final class Memtable implements AutoCloseable {
 
   private int add(
       long sequence, byte[] array, int keyOffset, int keyLength, int valueOffset, int valueLength) {
-    int older = tree.locate(array, keyOffset, keyLength);
+    int newest = tree.locate(array, keyOffset, keyLength);
+    int older = newest;
     int replaced = 0;
     if (older != 0 && arena.sequence(older) == sequence) {
       replaced = older;
@@ -173,7 +208,40 @@ public final class Memtable implements AutoCloseable {
       count(-1, keyLength, tombstone ? -1 : (int) arena.value(replaced));
     }
     count(1, keyLength, valueLength);
+    if (newest != 0) {
+      noteOverwrite(newest);
+    }
     return record;
+  }
+
+  private void noteOverwrite(int replaced) {
+    overwrites++;
+    if (expectsOverwrites) {
+      arena.replace(replaced);
+    } else if (hasManyOverwrites()) {
+      expectOverwrites();
+    }
+  }
+
+  private boolean hasManyOverwrites() {
+    return overwrites >= OVERWRITES_MIN
+        && overwrites * ENTRIES_PER_OVERWRITE > figures.getPlain(ENTRIES);
+  }
+
+  private void expectOverwrites() {
+    expectsOverwrites = true;
+    arena.expectOverwrites();
+    tree.expectOverwrites();
+  }
+
+  /// Returns an empty memtable to follow this one, prepared for writes like those that it had. Call
+  /// it between commits.
+  public Memtable successor(long nextNumber) {
+    Memtable next = new Memtable(nextNumber, budget);
+    if (hasManyOverwrites()) {
+      next.expectOverwrites();
+    }
+    return next;
   }
 
   private void count(int sign, int keyLength, int valueLength) {
@@ -258,6 +326,16 @@ public final class Memtable implements AutoCloseable {
     return find(key, 0, key.length, sequence);
   }
 
+  /// Like [#find(byte[], long)], for a sequence number whose pin may have been released. It may
+  /// then miss a revision that was replaced. The caller stays in a reader epoch.
+  public int findIfKept(byte[] key, long sequence) {
+    if (sequence >= arena.floor()) {
+      return find(key, sequence);
+    }
+    int newest = tree.find(key, 0, key.length);
+    return newest != 0 && arena.sequence(newest) <= sequence ? newest : 0;
+  }
+
   /// The number of the newest commit, up to `sequence`, that deleted a range with this key; 0 when
   /// none did. It hides entries of smaller numbers.
   public long rangeTombstoneCovering(byte[] key, long sequence) {
@@ -332,7 +410,8 @@ public final class Memtable implements AutoCloseable {
         (node, key) -> node.childFor(arena, key, 0, key.length));
   }
 
-  /// Figures of this moment; while a commit is being applied each one is right by itself.
+  /// Figures of this moment; while a commit is being applied each one is right by itself. They
+  /// include dropped revisions.
   public MemtableStats stats() {
     return new MemtableStats(
         figures.getAcquire(ENTRIES),

@@ -2,14 +2,17 @@ package dev.varve.engine.lsm.memtable;
 
 import dev.varve.base.Bytes;
 import dev.varve.base.HeapLayout;
+import dev.varve.base.ReaderEpochs;
 import dev.varve.cache.MemoryBudget;
+import dev.varve.engine.SizeClasses;
 import dev.varve.kv.LimitException;
 import dev.varve.kv.Varints;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps records, each a revision of a key, one behind the other in large arrays. A record has an
-/// address, an `int` that is not 0; it never moves and never changes.
+/// address, an `int` that is not 0; it never moves, and changes only when no reader can reach it.
 ///
 /// @threads one writer; readers may look at any record whose address they acquired
 final class RecordArena {
@@ -18,7 +21,8 @@ final class RecordArena {
    * chunk gets one of its own, of its size.
    *
    * A record:
-   *   1 byte    bits 0-1 kind, bit 2 whether there is an older revision, bits 3-5 n - 1
+   *   1 byte    bits 0-1 kind, bit 2 whether there is an older revision, bits 3-5 n - 1,
+   *             bit 6 whether its space may be reused
    *   n bytes   sequence number less the arena's first, little-endian, 1 <= n <= 7
    *   12 bytes  only with an older revision: its address; the address of the jump; depth
    *   varint    length of the key
@@ -29,6 +33,15 @@ final class RecordArena {
    * revisions behind. A record's jump leads over several of them, chosen as in a skew-binary list
    * (Myers, An applicative random-access stack, Information Processing Letters 17, 1983), so that
    * any revision is found in a logarithmic number of steps.
+   *
+   * Once no pin precedes the last commit, the floor rises to that commit. The links of all records
+   * up to the floor are then dead, and the revisions behind them may be overwritten. A new record
+   * links no further back than the newest one at the floor, so live links never lead to reused
+   * space. A point read that began before the floor rose still follows dead links; its reader epoch
+   * delays the reuse.
+   *
+   * A reusable record takes the size class of its key and value with the longest header, so that a
+   * key's first revision has space for a later one.
    */
 
   /// Kind of a record that says that its key is absent.
@@ -40,7 +53,10 @@ final class RecordArena {
   private static final int KIND_MASK = 3;
   private static final int HAS_OLDER = 4;
   private static final int SEQUENCE_BYTES_SHIFT = 3;
+  private static final int REUSABLE = 64;
   private static final int LINKS_BYTES = 12;
+  private static final int REUSABLE_SEQUENCE_BYTES = 3;
+  private static final int REUSABLE_HEADER_BYTES = 1 + REUSABLE_SEQUENCE_BYTES + LINKS_BYTES;
   private static final int JUMP = 4;
   private static final int DEPTH = 8;
 
@@ -84,6 +100,12 @@ final class RecordArena {
   private int currentNumber;
   private int end;
 
+  /// Null until [#expectOverwrites].
+  private @Nullable ReplacedRecords replaced;
+
+  private volatile long floor;
+  private long reusedBytes;
+
   /// An arena without records. What it takes is added to `memoryBytes`.
   RecordArena(MemoryBudget budget, AtomicLong memoryBytes) {
     this.budget = budget;
@@ -115,19 +137,25 @@ final class RecordArena {
     }
     long delta = sequence - firstSequence;
     int sequenceBytes = Math.max(1, (71 - Long.numberOfLeadingZeros(delta)) >>> 3);
-    int bytes =
-        1
-            + sequenceBytes
-            + (older == 0 ? 0 : LINKS_BYTES)
-            + Varints.size(keyLength)
+    int contentBytes =
+        Varints.size(keyLength)
             + (valueLength < 0 ? 0 : Varints.size(valueLength) + valueLength)
             + keyLength;
-    int address = allocate(bytes);
+    ReplacedRecords pool = replaced;
+    int address;
+    int flags = valueLength < 0 ? TOMBSTONE : VALUE;
+    if (pool != null
+        && sequenceBytes <= REUSABLE_SEQUENCE_BYTES
+        && contentBytes <= ReplacedRecords.RECORD_BYTES_MAX - REUSABLE_HEADER_BYTES) {
+      address = allocateReusable(pool, SizeClasses.classOf(REUSABLE_HEADER_BYTES + contentBytes));
+      flags |= REUSABLE;
+    } else {
+      address = allocate(1 + sequenceBytes + (older == 0 ? 0 : LINKS_BYTES) + contentBytes);
+    }
     byte[] array = array(address);
     int at = offset(address);
-    int kind = valueLength < 0 ? TOMBSTONE : VALUE;
     array[at] =
-        (byte) (kind | (older == 0 ? 0 : HAS_OLDER) | (sequenceBytes - 1) << SEQUENCE_BYTES_SHIFT);
+        (byte) (flags | (older == 0 ? 0 : HAS_OLDER) | (sequenceBytes - 1) << SEQUENCE_BYTES_SHIFT);
     Bytes.putLong(array, at + 1, delta);
     at += 1 + sequenceBytes;
     if (older != 0) {
@@ -145,12 +173,70 @@ final class RecordArena {
     return address;
   }
 
+  private int allocateReusable(ReplacedRecords pool, int sizeClass) {
+    int address = pool.take(sizeClass);
+    if (address == 0) {
+      return allocate(SizeClasses.bytes(sizeClass));
+    }
+    reusedBytes += SizeClasses.bytes(sizeClass);
+    return address;
+  }
+
+  /// Makes the space of later records reusable, for which they take a little more.
+  void expectOverwrites() {
+    replaced = new ReplacedRecords(this::account);
+  }
+
+  /// Notes that a record is no longer the newest of its key.
+  void replace(int address) {
+    byte[] array = array(address);
+    int at = offset(address);
+    if (replaced != null && (array[at] & REUSABLE) != 0) {
+      long value = value(address);
+      int contentBytes = (int) (value >>> 32) + (int) value - lengths(array, at);
+      replaced.add(address, SizeClasses.classOf(REUSABLE_HEADER_BYTES + contentBytes));
+    }
+  }
+
+  /// Exempts a key's newest record from reuse, because an inner node will refer to it.
+  void keep(int address) {
+    array(address)[offset(address)] &= (byte) ~REUSABLE;
+  }
+
+  /// Returns the number of replaced records whose space [#raiseFloor] could free.
+  int replacedCount() {
+    return replaced == null ? 0 : replaced.waiting();
+  }
+
+  /// Drops all replaced revisions. `sequence` is that of the last record, and precedes no pin.
+  void raiseFloor(long sequence, ReaderEpochs epochs) {
+    if (replaced != null) {
+      floor = sequence;
+      replaced.retire(epochs);
+    }
+  }
+
+  /// Returns the sequence number up to which only each key's newest revision is kept.
+  long floor() {
+    return floor;
+  }
+
+  /// Returns the bytes of the records that took the space of others.
+  long reusedBytes() {
+    return reusedBytes;
+  }
+
   private void putLinks(byte[] array, int at, int older) {
-    int olderJump = jump(older);
-    int depth = depth(older);
-    boolean twice = depth - depth(olderJump) == depth(olderJump) - depth(jump(olderJump));
+    int jump = older;
+    int depth = 0;
+    if (hasLiveLinks(older)) {
+      int olderJump = jump(older);
+      depth = depth(older);
+      int further = hasLiveLinks(olderJump) ? jump(olderJump) : olderJump;
+      jump = depth - depth(olderJump) == depth(olderJump) - depth(further) ? further : older;
+    }
     Bytes.putInt(array, at, older);
-    Bytes.putInt(array, at + JUMP, twice ? jump(olderJump) : older);
+    Bytes.putInt(array, at + JUMP, jump);
     Bytes.putInt(array, at + DEPTH, depth + 1);
   }
 
@@ -247,11 +333,22 @@ final class RecordArena {
     return firstSequence + (Bytes.getLong(array, at + 1) & -1L >>> unusedBits);
   }
 
-  /// The revision before, or 0.
+  /// Returns the revision before, or 0 if there is none or it was dropped.
   int older(int address) {
+    return hasLiveLinks(address) ? link(address, 0) : 0;
+  }
+
+  private boolean hasLinks(int address) {
+    return (array(address)[offset(address)] & HAS_OLDER) != 0;
+  }
+
+  private boolean hasLiveLinks(int address) {
+    return hasLinks(address) && sequence(address) > floor;
+  }
+
+  private int link(int address, int field) {
     byte[] array = array(address);
-    int at = offset(address);
-    return (array[at] & HAS_OLDER) == 0 ? 0 : Bytes.getInt(array, links(array, at));
+    return Bytes.getInt(array, links(array, offset(address)) + field);
   }
 
   private static int links(byte[] array, int at) {
@@ -259,15 +356,11 @@ final class RecordArena {
   }
 
   private int jump(int address) {
-    byte[] array = array(address);
-    int at = offset(address);
-    return (array[at] & HAS_OLDER) == 0 ? address : Bytes.getInt(array, links(array, at) + JUMP);
+    return link(address, JUMP);
   }
 
   private int depth(int address) {
-    byte[] array = array(address);
-    int at = offset(address);
-    return (array[at] & HAS_OLDER) == 0 ? 0 : Bytes.getInt(array, links(array, at) + DEPTH);
+    return hasLiveLinks(address) ? link(address, DEPTH) : 0;
   }
 
   /// The newest revision at or below `sequence` in the chain that begins with `newest`; 0 when
@@ -275,12 +368,11 @@ final class RecordArena {
   int newestThrough(int newest, long sequence) {
     int at = newest;
     while (sequence(at) > sequence) {
-      int older = older(at);
-      if (older == 0) {
+      if (!hasLinks(at)) {
         return 0;
       }
       int jump = jump(at);
-      at = sequence(jump) > sequence ? jump : older;
+      at = sequence(jump) > sequence ? jump : link(at, 0);
     }
     return at;
   }

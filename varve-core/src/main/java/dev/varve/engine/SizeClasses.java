@@ -1,25 +1,25 @@
-package dev.varve.engine.memory;
+package dev.varve.engine;
 
 /// The sizes that records are rounded up to: multiples of 16 up to 256 bytes, then eight steps to
 /// each doubling, so that at most an eighth is lost.
 ///
 /// @threads stateless
-final class SizeClasses {
+public final class SizeClasses {
   static final int GRANULE_BYTES = 16;
 
   /// The largest size that shares a slab with others.
-  static final int SHARED_BYTES_MAX = 16 << 10;
+  public static final int SHARED_BYTES_MAX = 16 << 10;
 
   private static final int FINE_BYTES_MAX = 256;
   private static final int FINE_CLASSES = FINE_BYTES_MAX / GRANULE_BYTES;
   private static final int STEP_BITS = 3;
 
-  static final int COUNT = classOf(SHARED_BYTES_MAX) + 1;
+  public static final int COUNT = classOf(SHARED_BYTES_MAX) + 1;
 
   private SizeClasses() {}
 
-  /// The class of records of `bytes` bytes, at least 1 and at most [#SHARED_BYTES_MAX].
-  static int classOf(int bytes) {
+  /// The class of records of `bytes` bytes, at least 1.
+  public static int classOf(int bytes) {
     if (bytes <= FINE_BYTES_MAX) {
       return (bytes - 1) / GRANULE_BYTES;
     }
@@ -29,7 +29,7 @@ final class SizeClasses {
   }
 
   /// How many bytes each record of a class takes.
-  static int bytes(int sizeClass) {
+  public static int bytes(int sizeClass) {
     if (sizeClass < FINE_CLASSES) {
       return (sizeClass + 1) * GRANULE_BYTES;
     }
