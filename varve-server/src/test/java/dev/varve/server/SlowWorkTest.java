@@ -86,42 +86,9 @@ class SlowWorkTest {
     }
   }
 
-  @Test
-  void writes_of_other_keys_overtake_a_script_that_has_only_read() {
-    try (TestServer server =
-        new TestServer(
-            "busy-reply-threshold=90000", "script-timeout=0", "notify-keyspace-events=K$")) {
-      TestClient script = server.connect();
-      TestClient writer = server.connect();
-      TestClient listener = server.connect();
-      List<TestClient> waiters = List.of(server.connect(), server.connect(), server.connect());
-      TestClient popper = server.connect();
-      writer.expect("mset own 1 read 1", "OK");
-      listener.expectPart("subscribe __keyspace@0__:other", "subscribe");
-      popper.send("blmove queue read left left 0");
-      TestServer.await(() -> server.service().stats().blockedClients.get() == 1);
-      script.send("eval \"redis.call('get', 'read') while true do redis.call('time') end\" 1 own");
-      TestServer.await(() -> server.redis().isRunningScript());
-      server.sendAndAwaitArrival(waiters.get(0), "incr own");
-      server.sendAndAwaitArrival(waiters.get(1), "incr read");
-      server.sendAndAwaitArrival(waiters.get(2), "lpush queue a");
-      writer.expect("set other 5", "OK");
-      writer.expect("incr other", "6");
-      writer.expectPart("lpush other a", "WRONGTYPE");
-      writer.expect("get other", "6");
-      assertTrue(listener.read().contains("set"));
-      // The waiting writes have not run: this reads the last commit.
-      writer.expect("mget read queue", "[1, null]");
-      writer.expect("script kill", "OK");
-      assertTrue(script.read().contains("killed"));
-      assertEquals(List.of("2", "2", "1"), waiters.stream().map(TestClient::read).toList());
-      writer.expect("mget own read other", "[2, 2, 6]");
-    }
-  }
-
   /// Each script reads a key twice and then increments another, while clients change both.
   @Test
-  void scripts_stay_atomic_while_writes_overtake_them() {
+  void long_scripts_stay_atomic_beside_writers() {
     try (TestServer server = new TestServer("busy-reply-threshold=90000")) {
       TestClient script = server.connect();
       List<String> keys = List.of("read", "sum", "other");

@@ -156,7 +156,7 @@ final class ChangeLog {
   private void startSegment() {
     segmentLengths.add(tailBytes());
     segmentBytes += tailBytes();
-    tail = new Edits();
+    tail = tail.emptyLike();
     last++;
   }
 
@@ -172,7 +172,7 @@ final class ChangeLog {
   void clear() {
     truncate(last);
     writer = signature;
-    tail = new Edits();
+    tail = tail.emptyLike();
     last++;
   }
 

@@ -6,16 +6,24 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /// A growing sequence of changes to pages, in the stored form of a [ChangeLog].
-final class Edits {
+sealed class Edits permits LiveValue.Dirty {
   private static final int STORED = 0;
   private static final int REPLACED = 1;
   private static final int ADDED = 2;
   private static final int OVERWRITTEN = 3;
   private static final int KIND_BITS = 2;
   private static final int NUMBER_BYTES_MAX = 10;
+  private static final int CAPACITY_MIN = 64;
 
   private byte[] bytes = Bytes.EMPTY;
   private int length;
+
+  /// Returns an empty sequence that is likely to have enough capacity if it grows like this one.
+  Edits emptyLike() {
+    Edits empty = new Edits();
+    empty.bytes = new byte[Math.min(bytes.length, 1024)];
+    return empty;
+  }
 
   int length() {
     return length;
@@ -76,6 +84,19 @@ final class Edits {
     length += count;
   }
 
+  /// Appends the edits of another sequence from a position on.
+  void append(Edits other, int position) {
+    int count = other.length - position;
+    reserve(count);
+    System.arraycopy(other.bytes, position, bytes, length, count);
+    length += count;
+  }
+
+  /// Returns a byte near the end, to load that into the processor's cache.
+  int touch() {
+    return length == 0 ? 0 : bytes[length - 1];
+  }
+
   private void string(byte[] data) {
     number(data.length);
     reserve(data.length);
@@ -90,7 +111,7 @@ final class Edits {
 
   private void reserve(int count) {
     if (length + count > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(length + count, 2 * length));
+      bytes = Arrays.copyOf(bytes, Math.max(length + count, Math.max(CAPACITY_MIN, 2 * length)));
     }
   }
 

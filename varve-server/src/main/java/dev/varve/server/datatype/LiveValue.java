@@ -3,11 +3,10 @@ package dev.varve.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.tuning.Threshold;
+import io.netty.util.collection.LongObjectHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,8 @@ final class LiveValue {
   /// While the log is full, a command writes back a page for this many bytes of its edits.
   private static final int QUOTA_BYTES = 512;
 
-  /// A page that differs from the stored one.
-  static final class Dirty {
+  /// The logged edits by which a page differs from the stored one.
+  static final class Dirty extends Edits {
     /// Null after an eviction or a replay. The stored page and the edits then restore it.
     @Nullable Page page;
 
@@ -33,7 +32,11 @@ final class LiveValue {
     boolean used;
     private final long number;
     private final long firstSegment;
-    private final Edits edits = new Edits();
+
+    /// The neighbors in the order of the first edits, or null once the page is stored.
+    private @Nullable Dirty older;
+
+    private @Nullable Dirty newer;
 
     /// Whether the page has changes that are not logged, so that the command must write it back.
     private boolean unlogged;
@@ -48,8 +51,10 @@ final class LiveValue {
   private final ResidentPages resident;
   private final long id;
 
-  /// By page number, in the order of the first edits.
-  private final SequencedMap<Long, Dirty> dirty = new LinkedHashMap<>();
+  private final LongObjectHashMap<Dirty> dirty = new LongObjectHashMap<>(4);
+
+  /// Closes the ring of the dirty pages: the oldest one is its newer neighbor.
+  private final Dirty ring = new Dirty(Page.ROOT, 0);
 
   private final List<Dirty> unlogged = new ArrayList<>();
   private @Nullable ChangeLog log;
@@ -69,6 +74,8 @@ final class LiveValue {
     this.resident = storage.live.pages;
     this.id = id;
     this.log = log;
+    ring.older = ring;
+    ring.newer = ring;
   }
 
   /// Returns the heap in use, without the content of pages.
@@ -134,8 +141,8 @@ final class LiveValue {
     for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
       Dirty state = requireNonNull(dirty.get(edit.page()));
       resident.evict(state);
-      state.edits.dropLast(edit.encoded().remaining());
-      if (state.edits.length() == 0) {
+      state.dropLast(edit.encoded().remaining());
+      if (state.length() == 0) {
         remove(state.number);
       }
     }
@@ -150,7 +157,9 @@ final class LiveValue {
         remove(edit.page());
       } else {
         Dirty state = track(edit.page());
-        remember(state, edit.encoded());
+        heapBytes -= state.capacity();
+        state.append(edit.encoded());
+        heapBytes += state.capacity();
         if (state.page != null) {
           edit.applyTo(state.page);
         }
@@ -170,7 +179,7 @@ final class LiveValue {
     if (page == null) {
       byte[] stored = storage.parts.getOnce(Bytes.ofLongs(id, state.number));
       page = new Page(state.number, requireNonNull(stored, "missing page"));
-      for (Edits.Reader edit = new Edits.Reader(state.edits.from(0)); edit.next(); ) {
+      for (Edits.Reader edit = new Edits.Reader(state.from(0)); edit.next(); ) {
         edit.applyTo(page);
       }
       resident.keep(state, page);
@@ -188,7 +197,7 @@ final class LiveValue {
     if (log != null && !state.unlogged) {
       int start = log.tailBytes();
       log.tail().replaced(page.number, from, to, items);
-      remember(state, log.tail().from(start));
+      remember(state, log.tail(), start);
     }
   }
 
@@ -198,7 +207,7 @@ final class LiveValue {
     if (log != null && !state.unlogged) {
       int start = log.tailBytes();
       log.tail().added(page.number, position, amount);
-      remember(state, log.tail().from(start));
+      remember(state, log.tail(), start);
     }
   }
 
@@ -208,7 +217,7 @@ final class LiveValue {
     if (log != null && !state.unlogged) {
       int start = log.tailBytes();
       log.tail().overwritten(page.number, position, data);
-      remember(state, log.tail().from(start));
+      remember(state, log.tail(), start);
     }
   }
 
@@ -225,14 +234,18 @@ final class LiveValue {
 
   private Dirty beginEdit(Page page, long editBytes) {
     beginChange();
-    Dirty state = track(page.number);
+    Dirty state = page.dirty;
+    if (state == null || state.newer == null) {
+      state = track(page.number);
+      page.dirty = state;
+    }
     if (state.unlogged
         || log == null
         || storage.tuning.exceeds(
-            Threshold.LOGGED_PAGE_BYTES, editBytes + page.length() + state.edits.length())) {
+            Threshold.LOGGED_PAGE_BYTES, editBytes + page.length() + state.length())) {
       hold(state, page);
     } else {
-      if (state.edits.length() == 0) {
+      if (state.length() == 0) {
         storage.allowance.charge(DIRTY_OVERHEAD);
       }
       resident.keep(state, page);
@@ -261,15 +274,19 @@ final class LiveValue {
     if (state == null) {
       state = new Dirty(number, log == null ? 0 : log.last());
       dirty.put(number, state);
+      state.older = ring.older;
+      state.newer = ring;
+      requireNonNull(ring.older).newer = state;
+      ring.older = state;
       heapBytes += DIRTY_OVERHEAD;
     }
     return state;
   }
 
-  private void remember(Dirty state, ByteBuffer edit) {
-    heapBytes -= state.edits.capacity();
-    state.edits.append(edit);
-    heapBytes += state.edits.capacity();
+  private void remember(Dirty state, Edits tail, int start) {
+    heapBytes -= state.capacity();
+    state.append(tail, start);
+    heapBytes += state.capacity();
   }
 
   /// Drops the changes of a page that the caller writes or deletes.
@@ -288,10 +305,14 @@ final class LiveValue {
     if (state == null) {
       return false;
     }
+    requireNonNull(state.older).newer = state.newer;
+    requireNonNull(state.newer).older = state.older;
+    state.older = null;
+    state.newer = null;
     resident.remove(state);
     state.unlogged = false;
-    heapBytes -= DIRTY_OVERHEAD + state.edits.capacity();
-    return state.edits.length() > 0;
+    heapBytes -= DIRTY_OVERHEAD + state.capacity();
+    return state.length() > 0;
   }
 
   private void writeBack(Dirty state) {
@@ -300,16 +321,16 @@ final class LiveValue {
   }
 
   private Dirty oldest() {
-    return dirty.firstEntry().getValue();
+    return requireNonNull(ring.newer);
   }
 
   /// Stores the command's changes. The caller stores the [#position].
   ///
   /// @param logBytesMax the size of the log above which its oldest pages are written back
   void save(long logBytesMax) {
-    for (Dirty state : unlogged) {
-      if (state.unlogged) {
-        writeBack(state);
+    for (int i = 0; i < unlogged.size(); i++) {
+      if (unlogged.get(i).unlogged) {
+        writeBack(unlogged.get(i));
       }
     }
     unlogged.clear();

@@ -85,6 +85,39 @@ public sealed class Packed permits Page {
         bytes, start(index) + skip, start(index + 1), other, 0, other.length);
   }
 
+  /// Returns the first index from `first` on whose item, without its first `skip` bytes, is greater
+  /// than `value`, or also equal if `inclusive`. Those items are sorted.
+  int search(int first, int skip, byte[] value, boolean inclusive) {
+    int data = HEADER + Integer.BYTES * size();
+    long head = head(value, 0, value.length);
+    int low = first;
+    for (int high = size(); low < high; ) {
+      int middle = (low + high) >>> 1;
+      int from = data + offset(middle) + skip;
+      int to = data + offset(middle + 1);
+      int order = Long.compareUnsigned(head(bytes, from, to), head);
+      if (order == 0) {
+        order = Arrays.compareUnsigned(bytes, from, to, value, 0, value.length);
+      }
+      boolean before = order < (inclusive ? 0 : 1);
+      low = before ? middle + 1 : low;
+      high = before ? high : middle;
+    }
+    return low;
+  }
+
+  /// Returns the first eight bytes of a range, padded with zeros.
+  private static long head(byte[] array, int from, int to) {
+    if (to - from >= Long.BYTES) {
+      return Bytes.longAt(array, from);
+    }
+    long head = 0;
+    for (int at = from; at < to; at++) {
+      head |= (array[at] & 0xffL) << (Long.SIZE - Byte.SIZE * (1 + at - from));
+    }
+    return head;
+  }
+
   /// Returns a copy in which `items` replace the items from `from` up to, but excluding, `to`.
   Packed splice(int from, int to, byte[]... items) {
     byte[] copy = new byte[splicedLength(from, to, items)];

@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A tree's page or a string's chunk, which is changed in place. It copies its bytes before the
 /// first change, because a table shares its arrays. Change a stored page through [Parts].
@@ -9,10 +10,17 @@ final class Page extends Packed {
   static final long ROOT = -1;
 
   private static final int SPARE_BYTES = 256;
+  private static final int LINE_BYTES = 64;
 
   final long number;
   private int length;
   private boolean shared = true;
+
+  /// Set while a [LiveValue] tracks the changes of this object.
+  LiveValue.@Nullable Dirty dirty;
+
+  @SuppressWarnings("UnusedVariable") // The compiler would drop loads whose results are unused.
+  private int prefetched;
 
   Page(long number, byte[] stored) {
     super(stored, false);
@@ -22,6 +30,15 @@ final class Page extends Packed {
 
   int length() {
     return length;
+  }
+
+  /// Loads the page into the processor's cache. A search would wait for one line after the other.
+  void prefetch() {
+    int sum = dirty == null ? 0 : dirty.touch();
+    for (int at = 0; at < Math.min(length, 32 * LINE_BYTES); at += LINE_BYTES) {
+      sum += bytes[at];
+    }
+    prefetched = sum;
   }
 
   /// Returns the stored form, which later changes leave alone.

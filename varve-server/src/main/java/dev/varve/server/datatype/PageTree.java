@@ -356,19 +356,12 @@ public final class PageTree implements SortedItems {
   }
 
   /// Returns the first item not less than `value`, or the first link with a greater bound.
-  private static int search(Packed page, byte[] value) {
-    boolean leaf = page.tag() == 0;
-    int low = leaf ? 0 : 1;
-    int high = page.size();
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (leaf ? page.compare(middle, 0, value) < 0 : page.compare(middle, BOUND_AT, value) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
+  private static int search(Page page, byte[] value) {
+    if (page.tag() > 0) {
+      return page.search(1, BOUND_AT, value, false);
     }
-    return low;
+    page.prefetch();
+    return page.search(0, 0, value, true);
   }
 
   private Page child(Page inner, int at, boolean changing) {

@@ -30,6 +30,9 @@ final class ResidentPages {
 
   /// Makes `page` the content of `state` until it is evicted.
   void keep(LiveValue.Dirty state, Page page) {
+    if (state.page == page && state.residentBytes == PAGE_OVERHEAD + page.bytes.length) {
+      return;
+    }
     if (state.residentBytes == 0) {
       queue.add(state);
     }

@@ -29,7 +29,7 @@ public enum Threshold {
   /// The dirty pages that are all written back when the record is full, as those of a queue are.
   CHECKPOINT_PAGES(8, 0),
   /// The bytes of a log for each dirty page, above which the oldest pages are written back.
-  LOG_BYTES_PER_PAGE(1024, 0),
+  LOG_BYTES_PER_PAGE(2048, 0),
   /// The bytes of a page with its logged edits, above which it is written back.
   LOGGED_PAGE_BYTES(6144, 0),
   /// The bytes of a hot tree's root that its key's record holds.

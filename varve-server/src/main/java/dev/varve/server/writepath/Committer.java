@@ -4,6 +4,7 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.SortedRun;
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,12 @@ public interface Committer {
   ///
   /// @throws RuntimeException if the batch was rejected and certainly has no effect
   CompletableFuture<?> commit(long term, WriteBatch batch);
+
+  /// Like [#commit], for a caller that has nothing else to do. It may hand `syncer` one task that
+  /// waits for the disk, which saves waking another thread and being woken by it.
+  default CompletableFuture<?> commitAndSync(long term, WriteBatch batch, Executor syncer) {
+    return commit(term, batch);
+  }
 
   /// Like [#commit], for a batch that has passed [#check] earlier and must not be rejected now.
   default CompletableFuture<?> commitChecked(long term, WriteBatch batch) {

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -57,6 +58,11 @@ final class Evaluator {
 
   /// Records a wake-up, since waiting for a lock or a commit can consume the thread's permit.
   private volatile boolean signalled;
+
+  /// The syncs that the lock's holder makes once it has released the lock.
+  private List<Runnable> syncs = new ArrayList<>();
+
+  private final Executor syncer = sync -> syncs.add(sync);
 
   private boolean lingers;
   private long shardsLockedAt;
@@ -158,7 +164,7 @@ final class Evaluator {
   }
 
   /// See [Shard#endRound].
-  void endRound() {
+  void endRound(Runnable again) {
     endRoundsOfShards();
     if (!used) {
       return;
@@ -168,10 +174,10 @@ final class Evaluator {
       return;
     }
     try {
-      used = false;
       if (mayRunHere()) {
-        submitDue();
+        var _ = submitDue(again);
       }
+      used = shards.stream().anyMatch(Shard::awaitsCommit);
       if (!mayRunHere() || hasUnhurried()) {
         wake();
       }
@@ -264,8 +270,13 @@ final class Evaluator {
   }
 
   private void release() {
+    List<Runnable> due = syncs.isEmpty() ? List.of() : syncs;
+    if (!due.isEmpty()) {
+      syncs = new ArrayList<>();
+    }
     unlockShards();
     lock.unlock();
+    due.forEach(Runnable::run);
   }
 
   private boolean mayRunHere() {
@@ -307,16 +318,17 @@ final class Evaluator {
       if (lost != null) {
         throw new IllegalStateException("an event loop failed between commands", lost);
       }
-      do {
-        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
-          evaluate(task);
-          letShardsRun();
-        }
-      } while (submitDue());
+      for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+        evaluate(task);
+        letShardsRun();
+      }
       if (closing && tasks.isEmpty()) {
         Stream.of(ofShards).forEach(ShardEvaluator::close);
         shards.forEach(Shard::settle);
         return false;
+      }
+      if (submitDue(waker)) {
+        signalled = true; // The deferred actions of a batch may have begun another.
       }
       lingers = hasUnhurried();
       return true;
@@ -351,10 +363,10 @@ final class Evaluator {
     return false;
   }
 
-  private boolean submitDue() {
+  private boolean submitDue(Runnable again) {
     boolean submitted = false;
     for (int i = 0; i < shards.size(); i++) {
-      submitted |= shards.get(i).submitIfDue(waker);
+      submitted |= shards.get(i).submitIfDue(again, syncer);
     }
     return submitted;
   }

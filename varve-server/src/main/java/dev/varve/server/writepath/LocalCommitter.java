@@ -5,6 +5,8 @@ import dev.varve.kv.Store;
 import dev.varve.kv.StoreFailedException;
 import dev.varve.kv.WriteBatch;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /// Commits to the local store, at the store's durability.
 public final class LocalCommitter implements Committer {
@@ -27,9 +29,23 @@ public final class LocalCommitter implements Committer {
 
   @Override
   public CompletableFuture<?> commit(long term, WriteBatch batch) {
+    return write(batch, () -> store.whenDurable(store.writeAsync(batch)));
+  }
+
+  @Override
+  public CompletableFuture<?> commitAndSync(long term, WriteBatch batch, Executor syncer) {
+    return write(
+        batch,
+        () -> {
+          long sequence = store.writeUnsynced(batch);
+          return CompletableFuture.runAsync(() -> store.syncThrough(sequence), syncer);
+        });
+  }
+
+  private CompletableFuture<?> write(WriteBatch batch, Supplier<CompletableFuture<?>> synced) {
     try {
       if (waitsForSync) {
-        lastCommit = store.whenDurable(store.writeAsync(batch));
+        lastCommit = synced.get();
       } else {
         store.write(batch);
       }
@@ -38,6 +54,11 @@ public final class LocalCommitter implements Committer {
       lastCommit = CompletableFuture.failedFuture(e);
     }
     return lastCommit;
+  }
+
+  @Override
+  public boolean prefersFullBatches() {
+    return waitsForSync;
   }
 
   @Override

@@ -27,6 +27,9 @@ final class Overlay {
     /// Null if the write was undone.
     byte @Nullable [] value;
 
+    /// Whether the read cache has this value, or else no entry for the key.
+    boolean cached;
+
     private @Nullable Write next;
 
     private Write(byte[] key, long hash) {
@@ -91,6 +94,7 @@ final class Overlay {
 
   void set(Write write, byte @Nullable [] value) {
     write.value = value;
+    write.cached = false;
     NavigableMap<byte[], byte[]> entries = sorted;
     if (entries != null) {
       var _ = value == null ? entries.remove(write.key) : entries.put(write.key, value);

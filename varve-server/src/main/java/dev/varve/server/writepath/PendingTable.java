@@ -28,6 +28,11 @@ final class PendingTable implements Table {
   /// How many keys the previous overlay had, up to a limit.
   private int lastWrites;
 
+  /// The key that was used last and its hash, since most writes follow a read.
+  private byte[] lastKey = Overlay.ABSENT;
+
+  private long lastHash = KeyHash.of(lastKey);
+
   /// @param cache null if there is none, as when others may write the keyspace
   PendingTable(PendingView view, Keyspace keyspace, @Nullable ReadCache cache) {
     this.view = view;
@@ -47,7 +52,7 @@ final class PendingTable implements Table {
   }
 
   private byte @Nullable [] read(byte[] key, boolean caches) {
-    long hash = KeyHash.of(key);
+    long hash = hash(key);
     byte[] value = known(key, hash);
     if (value == null) {
       value = load(key, hash);
@@ -62,6 +67,14 @@ final class PendingTable implements Table {
   public byte @Nullable [] peek(byte[] key) {
     byte[] value = known(key, KeyHash.of(key));
     return value == Overlay.ABSENT ? null : value;
+  }
+
+  private long hash(byte[] key) {
+    if (key != lastKey) {
+      lastKey = key;
+      lastHash = KeyHash.of(key);
+    }
+    return lastHash;
   }
 
   private byte @Nullable [] known(byte[] key, long hash) {
@@ -92,7 +105,21 @@ final class PendingTable implements Table {
   public void put(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Overlay overlay = writable();
-    view.write(overlay, overlay.entry(key, KeyHash.of(key)), value);
+    Overlay.Write write = overlay.entry(key, hash(key));
+    boolean first = write.value == null;
+    view.write(this, overlay, write, value);
+    // The entry is now in the processor's cache. A key that is written again waits for `submit`.
+    if (first && cache != null) {
+      cache.update(cacheOwner, key, write.hash, value);
+      write.cached = true;
+    }
+  }
+
+  /// Removes the key of a write that was undone from the cache.
+  void uncache(Overlay.Write write) {
+    if (cache != null) {
+      cache.remove(cacheOwner, write.key, write.hash);
+    }
   }
 
   @Override
@@ -109,10 +136,10 @@ final class PendingTable implements Table {
     new WriteBatch().deleteRange(keyspace, range);
     Overlay overlay = writable();
     for (byte[] key : List.copyOf(overlay.within(range).keySet())) {
-      view.write(overlay, overlay.entry(key, KeyHash.of(key)), null);
+      view.write(this, overlay, overlay.entry(key, hash(key)), null);
     }
     overlay.deletedRanges.add(range);
-    view.recordRangeDeletion(overlay);
+    view.recordRangeDeletion(this, overlay);
   }
 
   @Override
@@ -151,7 +178,7 @@ final class PendingTable implements Table {
     } else if (cache != null) {
       for (int i = 0; i < overlay.writes.size(); i++) {
         Overlay.Write write = overlay.writes.get(i);
-        if (write.value != null) {
+        if (write.value != null && !write.cached) {
           cache.update(cacheOwner, write.key, write.hash, write.value);
         }
       }
@@ -164,6 +191,9 @@ final class PendingTable implements Table {
   }
 
   void discardOpen() {
+    if (open != null) {
+      open.writes.forEach(this::uncache);
+    }
     open = null;
   }
 

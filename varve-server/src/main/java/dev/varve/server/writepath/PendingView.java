@@ -36,14 +36,18 @@ public final class PendingView implements View {
   /// Heap bytes of a deferred action besides the data that it holds.
   private static final int ACTION_OVERHEAD = 96;
 
-  private static final long WRITE_BUFFER_BYTES_MIN = 16 << 20;
+  private static final long WRITE_BUFFER_BYTES_MIN = 32 << 20;
 
   /// A step of the undo log.
   private sealed interface Undo {}
 
   /// Reverses a write, or the overlay's last range deletion if `write` is null.
   private record UndoWrite(
-      Overlay overlay, Overlay.@Nullable Write write, byte @Nullable [] previous, long bytesBefore)
+      PendingTable table,
+      Overlay overlay,
+      Overlay.@Nullable Write write,
+      byte @Nullable [] previous,
+      long bytesBefore)
       implements Undo {}
 
   private record UndoAction(Runnable action) implements Undo {}
@@ -190,6 +194,7 @@ public final class PendingView implements View {
       undo.overlay.deletedRanges.removeLast();
     } else {
       undo.overlay.set(undo.write, undo.previous);
+      undo.table.uncache(undo.write);
     }
   }
 
@@ -313,10 +318,10 @@ public final class PendingView implements View {
     return reads.get(keyspace, key);
   }
 
-  void write(Overlay overlay, Overlay.Write write, byte @Nullable [] value) {
+  void write(PendingTable table, Overlay overlay, Overlay.Write write, byte @Nullable [] value) {
     byte[] key = write.key;
     byte[] previous = write.value;
-    undoLog.add(new UndoWrite(overlay, write, previous, bytes));
+    undoLog.add(new UndoWrite(table, overlay, write, previous, bytes));
     overlay.set(write, value);
     if (value == null || value == Overlay.ABSENT) {
       deletes++;
@@ -327,8 +332,8 @@ public final class PendingView implements View {
     grow(size(key, value) - size(key, previous));
   }
 
-  void recordRangeDeletion(Overlay overlay) {
-    undoLog.add(new UndoWrite(overlay, null, null, bytes));
+  void recordRangeDeletion(PendingTable table, Overlay overlay) {
+    undoLog.add(new UndoWrite(table, overlay, null, null, bytes));
     deletes++;
     grow(RANGE_DELETION_BYTES);
   }

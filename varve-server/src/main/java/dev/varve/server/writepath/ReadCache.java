@@ -150,6 +150,16 @@ final class ReadCache {
     }
   }
 
+  void remove(long owner, byte[] key, long hash) {
+    int slot = find(owner, key, hash);
+    if (slot < 0) {
+      var _ = large.remove(hash);
+    } else {
+      slots[slot] = 0;
+      usedSlots--;
+    }
+  }
+
   /// Adds a key that is not cached.
   void add(long owner, byte[] key, long hash, byte[] value) {
     add(owner, key, hash, value, value.length);

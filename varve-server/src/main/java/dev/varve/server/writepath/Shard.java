@@ -170,9 +170,11 @@ public final class Shard implements Executor, AutoCloseable {
     return evaluator.isHeld();
   }
 
-  /// Commits what the tasks of [#tryRun] and [#runAlone] have written.
-  public void endRound() {
-    evaluator.endRound();
+  /// Commits what the tasks of [#tryRun] and [#runAlone] have written, and may wait for the sync.
+  ///
+  /// @param again is run on any thread if the caller should call this once more
+  public void endRound(Runnable again) {
+    evaluator.endRound(again);
   }
 
   /// Returns whether a task would have to wait for others. Any thread may ask.
@@ -279,6 +281,10 @@ public final class Shard implements Executor, AutoCloseable {
 
   /// Submits the open batch now. Call it only between commands.
   public void submit() {
+    submit(null);
+  }
+
+  private void submit(@Nullable Executor syncer) {
     view.releaseSavepoints();
     commands = 0;
     if (isBatchEmpty()) {
@@ -288,7 +294,10 @@ public final class Shard implements Executor, AutoCloseable {
     CompletableFuture<?> done = DONE;
     CommitFailure rejection = null;
     try {
-      done = view.bytes() == 0 ? committer.readBarrier(term, view.usedPlainKeyspace()) : commit();
+      done =
+          view.bytes() == 0
+              ? committer.readBarrier(term, view.usedPlainKeyspace())
+              : commit(syncer);
     } catch (RuntimeException | OutOfMemoryError e) {
       rejection = new CommitFailure(e, false);
       lastRejection = e;
@@ -303,10 +312,13 @@ public final class Shard implements Executor, AutoCloseable {
     refreshView();
   }
 
-  private CompletableFuture<?> commit() {
+  private CompletableFuture<?> commit(@Nullable Executor syncer) {
     boolean reuses = committer.appliesImmediately() && view.bytes() < 2 * BATCH_BYTES;
     WriteBatch batch = view.addTo(reuses ? reusedBatch.clear() : new WriteBatch());
-    CompletableFuture<?> done = committer.commit(term, batch);
+    CompletableFuture<?> done =
+        syncer == null
+            ? committer.commit(term, batch)
+            : committer.commitAndSync(term, batch, syncer);
     if (!batch.freesSpace()) {
       lastRejection = null;
     }
@@ -339,15 +351,22 @@ public final class Shard implements Executor, AutoCloseable {
   }
 
   /// Submits the open batch of an idle thread, or has the thread woken when that is due.
-  boolean submitIfDue(Runnable waker) {
+  ///
+  /// @param syncer see [Committer#commitAndSync]
+  boolean submitIfDue(Runnable waker, @Nullable Executor syncer) {
     awaitsCommit = isBatchEmpty() ? null : waker;
     if (isBatchEmpty()
         || (committer.prefersFullBatches() && inFlight.size() > 0)
         || (isUnhurried() && System.nanoTime() - unhurriedSince < LINGER_NANOS)) {
       return false;
     }
-    submit();
+    submit(syncer);
     return true;
+  }
+
+  /// Returns whether [#submitIfDue] has left the open batch for later.
+  boolean awaitsCommit() {
+    return awaitsCommit != null;
   }
 
   /// Releases the replies of a batch that has only read, if nothing needs to confirm them.

@@ -139,7 +139,7 @@ final class ShardEvaluator {
         return false;
       }
       used = false;
-      if (isOpen() && !shard.submitIfDue(waker) && shard.isUnhurried()) {
+      if (isOpen() && !shard.submitIfDue(waker, null) && shard.isUnhurried()) {
         node.wake();
       }
     } catch (RuntimeException | Error e) {

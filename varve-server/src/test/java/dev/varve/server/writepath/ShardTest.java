@@ -133,7 +133,7 @@ final class ShardTest {
     shard.afterLateCommit(_ -> {});
     assertTrue(shard.isUnhurried());
     shard.afterCommit(_ -> {});
-    assertTrue(shard.submitIfDue(() -> {}));
+    assertTrue(shard.submitIfDue(() -> {}, null));
     assertFalse(shard.isUnhurried());
     apply(committer.proposals.remove());
   }
@@ -257,7 +257,7 @@ final class ShardTest {
         assertFalse(running.get());
         shard.execute(() -> ofNode.complete(released.isDone()));
         assertTrue(shard.runAlone(() -> table.put(KEY, KEY), true));
-        shard.endRound();
+        shard.endRound(() -> {});
         apply(committer.proposals.take());
         assertFalse(sibling.runAlone(() -> {}, false));
       } finally {

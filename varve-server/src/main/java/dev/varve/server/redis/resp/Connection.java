@@ -254,7 +254,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
 
   @Override
   public void resumeInput() {
-    onEventLoop(this::parse);
+    if (channel.isOpen()) {
+      // Unlike an ordinary task, a scheduled one runs only after the next pass over the sockets.
+      var _ = channel.eventLoop().schedule((Runnable) this::parse, 0, TimeUnit.NANOSECONDS);
+    }
   }
 
   @Override

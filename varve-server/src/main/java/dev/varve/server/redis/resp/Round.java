@@ -12,7 +12,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Shared by the connections of one event loop. A round is one pass over the ready sockets. Its
-/// writes are committed together at its end, and finished replies are sent between its reads.
+/// writes are committed and synced together at its end, and finished replies are sent between its
+/// reads.
 ///
 /// @threads the event loop, except for [#flushSoon]
 final class Round {
@@ -27,7 +28,8 @@ final class Round {
   private final Queue<Connection> unflushed = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean endScheduled = new AtomicBoolean();
   private final Runnable end = this::end;
-  private boolean evaluated;
+  private final Runnable again = this::commitSoon;
+  private final AtomicBoolean uncommitted = new AtomicBoolean();
 
   private Round(RedisService service, EventLoop loop) {
     this.service = service;
@@ -59,10 +61,16 @@ final class Round {
   /// @param ranHere false if the turn was queued for another thread
   void afterTurn(boolean ranHere) {
     if (ranHere) {
-      evaluated = true;
-      scheduleEnd();
+      commitSoon();
     }
     flush();
+  }
+
+  private void commitSoon() {
+    if (!uncommitted.get()) {
+      uncommitted.set(true);
+    }
+    scheduleEnd();
   }
 
   void flushSoon(Connection connection) {
@@ -80,14 +88,17 @@ final class Round {
   private void end() {
     try {
       reader.release();
-      if (evaluated) {
-        evaluated = false;
-        service.endRound();
+      flush();
+      if (uncommitted.getAndSet(false)) {
+        service.endRound(again);
       }
     } finally {
       endScheduled.set(false);
     }
     flush();
+    if (uncommitted.get()) {
+      scheduleEnd();
+    }
   }
 
   private void flush() {

@@ -19,9 +19,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Answers other clients from inside a long script. It runs `SCRIPT KILL` and its like, short reads
-/// of other keys, and the commands of [Overtaking]. After `busy-reply-threshold` it rejects other
-/// commands.
+/// Answers other clients from inside a long script. It runs `SCRIPT KILL` and its like, and short
+/// reads of other keys. After `busy-reply-threshold` it rejects other commands.
 final class Busy {
   /// A script that ends sooner interrupts nobody's wait.
   static final long QUIET_MILLIS = 5;
@@ -66,9 +65,7 @@ final class Busy {
     long began = System.nanoTime();
     admit();
     boolean rejects = millis >= service.config().number(Setting.BUSY_REPLY_THRESHOLD);
-    if (!rejects && run.overtaking.run()) {
-      dropSnapshot();
-    }
+
     for (ClientSession session : service.sessions.values()) {
       if (session.loggedIn) {
         session.answerAtOnce(args -> answer(session, args, run, rejects && !run.killed));
@@ -81,10 +78,7 @@ final class Busy {
   /// Releases the snapshot of a script that has ended.
   void scriptEnded() {
     failed.clear();
-    dropSnapshot();
-  }
 
-  private void dropSnapshot() {
     if (snapshot != null) {
       snapshot.close();
       snapshot = null;

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The state of one client and its queue of requests.
@@ -340,10 +339,17 @@ public final class ClientSession {
       if (isSlow != slow) {
         slow = isSlow;
       }
-      if ((isSlow && onEventLoop)
-          || service.tuning.exceeds(Threshold.TURN_COMMANDS, count + 1L)
-          || activeAt - began > TURN_NANOS) {
+      if (isSlow && onEventLoop) {
         schedule();
+        break;
+      }
+      if (service.tuning.exceeds(Threshold.TURN_COMMANDS, count + 1L)
+          || activeAt - began > TURN_NANOS) {
+        if (onEventLoop) {
+          transport.resumeInput();
+        } else {
+          schedule();
+        }
         break;
       }
       if (isSlow) {
@@ -396,28 +402,6 @@ public final class ClientSession {
     if (flow.shouldResumeInput(loggedIn, blocked != null)) {
       transport.resumeInput();
     }
-  }
-
-  /// Evaluates requests while another session's script holds the thread, and returns whether there
-  /// were any.
-  boolean evaluateWhile(Predicate<Args> admits) {
-    int count = 0;
-    try {
-      while (count < service.tuning.get(Threshold.TURN_COMMANDS)
-          && canEvaluate()
-          && admits.test(pipelines.element().requests.element())) {
-        count++;
-        Args request = takeRequest();
-        long _ = service.dispatcher.dispatch(this, service.commands.find(request), request, 0);
-      }
-    } catch (RuntimeException | Error e) {
-      kill(null);
-      throw e;
-    }
-    if (count > 0) {
-      replies.count();
-    }
-    return count > 0;
   }
 
   private boolean canEvaluate() {

@@ -203,9 +203,10 @@ public final class RedisService implements Clients, AutoCloseable {
         && shard.tryRun(task);
   }
 
-  /// Commits the requests that the calling thread has run through [ClientSession#evaluate].
-  public void endRound() {
-    shard.endRound();
+  /// Commits the requests that the calling thread has run through [ClientSession#evaluate]. See
+  /// [Shard#endRound].
+  public void endRound(Runnable again) {
+    shard.endRound(again);
   }
 
   @Override

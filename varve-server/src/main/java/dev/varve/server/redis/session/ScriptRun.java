@@ -46,7 +46,6 @@ final class ScriptRun implements Caller {
 
   final Call outer;
   final Program program;
-  final Overtaking overtaking;
 
   /// The protocol of the current command.
   boolean resp3;
@@ -69,7 +68,7 @@ final class ScriptRun implements Caller {
     this.outer = outer;
     this.program = program;
     this.declared = declared;
-    overtaking = new Overtaking(outer, declared);
+
     service = outer.service;
     readOnly = outer.entry.command().has(Flag.READONLY) || program.has(ScriptFlag.NO_WRITES);
     now = outer.db().now();
@@ -147,9 +146,6 @@ final class ScriptRun implements Caller {
           "Script killed by user with "
               + (program.function() ? "FUNCTION" : "SCRIPT")
               + " KILL; nothing was changed");
-    } else if (overtaking.hasFailed()) {
-      throw new CommandException(
-          "TRYAGAIN a write failed while the script ran; nothing was changed");
     } else if (limit > 0 && millis > limit) {
       throw CommandException.error(
           "the script ran longer than script-timeout ("
@@ -214,7 +210,7 @@ final class ScriptRun implements Caller {
       entry.stats().recordRejection();
       return Reply.error(refusal);
     }
-    overtaking.note(call);
+
     if (Spreading.isPublish(call) && outer.shard() != service.shard) {
       return defer(args);
     }

@@ -10,7 +10,7 @@ public interface Transport {
   /// Sends replies in call order, then calls [ClientSession#written].
   void send(Output output);
 
-  /// Continues reading after [ClientSession#acceptsInput] returned false.
+  /// Continues reading and evaluating, once other connections have had their turn.
   void resumeInput();
 
   /// Closes the connection, dropping unsent output.
