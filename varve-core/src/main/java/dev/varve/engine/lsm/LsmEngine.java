@@ -179,7 +179,7 @@ public final class LsmEngine implements Engine {
     Memtable active = state.now().active();
     // Reused space counts too, since recovery must replay everything that is not flushed.
     if (active.memoryBytes() >= bufferLimit
-        || active.memoryBytes() + active.reusedBytes() / 4 >= settings.memtableBytes()) {
+        || active.memoryBytes() + active.reusedBytes() / 2 >= settings.memtableBytes()) {
       state.seal();
       long _ = filled.incrementAndGet();
       flush.request();

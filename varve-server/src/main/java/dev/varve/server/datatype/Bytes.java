@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.kv.ByteSlice;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -54,5 +55,10 @@ public final class Bytes {
 
   static byte[] tail(byte[] bytes, int from) {
     return Arrays.copyOfRange(bytes, from, bytes.length);
+  }
+
+  static byte[] tail(ByteSlice slice, int from) {
+    return Arrays.copyOfRange(
+        slice.array(), slice.offset() + from, slice.offset() + slice.length());
   }
 }

@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.kv.KeyRange;
 import dev.varve.server.tuning.Tuning;
 import dev.varve.server.writepath.Scan;
@@ -127,7 +128,7 @@ public final class Database {
     var _ = lookUp(key);
   }
 
-  /// Announces that the first `count` keys will be read in this order.
+  /// Announces that the first `count` keys will be read in this order. It keeps the array.
   public void prefetch(byte[][] keys, int count) {
     owner.upcoming.set(this, keys, count);
   }
@@ -267,8 +268,8 @@ public final class Database {
     try (Scan scan = storage.keys.scan(range, false)) {
       long previous = -1;
       for (long seen = 0; scan.next(); seen++) {
-        byte[] stored = scan.key();
-        long position = Bytes.longAt(stored, 2) & (POSITIONS - 1);
+        ByteSlice stored = scan.borrowKey();
+        long position = Bytes.longAt(stored.array(), stored.offset() + 2) & (POSITIONS - 1);
         if (seen >= count && position != previous) {
           return position;
         }

@@ -1,5 +1,6 @@
 package dev.varve.server.datatype;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.server.writepath.Scan;
 import org.jspecify.annotations.Nullable;
 
@@ -33,29 +34,31 @@ record Header(
   }
 
   static Header of(byte[] record) {
-    return read(record, (record[0] & HAS_PARTS) != 0);
+    return read(record, 0, (record[0] & HAS_PARTS) != 0);
   }
 
   /// Reads only the type and the times of a scan's current record, which saves copying it.
   static Header timesOf(Scan scan) {
-    return read(scan.valueStart(1 + 3 * Long.BYTES), false);
+    ByteSlice record = scan.borrowValue();
+    return read(record.array(), record.offset(), false);
   }
 
-  private static Header read(byte[] record, boolean hasParts) {
-    boolean expires = (record[0] & EXPIRES) != 0;
-    boolean fieldsExpire = (record[0] & FIELDS_EXPIRE) != 0;
-
-    int fieldsAt = expires ? 9 : 1;
+  private static Header read(byte[] record, int at, boolean hasParts) {
+    boolean expires = (record[at] & EXPIRES) != 0;
+    boolean fieldsExpire = (record[at] & FIELDS_EXPIRE) != 0;
+    int fieldsAt = at + (expires ? 9 : 1);
     int idAt = fieldsAt + (fieldsExpire ? 16 : 0);
     return new Header(
-        Type.ofCode(record[0] & TYPE_MASK),
-        expires ? Bytes.longAt(record, 1) : 0,
+        Type.ofCode(record[at] & TYPE_MASK),
+        expires ? Bytes.longAt(record, at + 1) : 0,
         fieldsExpire
             ? new FieldTimes(Bytes.longAt(record, fieldsAt), Bytes.longAt(record, fieldsAt + 8))
             : FieldTimes.NONE,
         hasParts ? Bytes.longAt(record, idAt) : 0,
         hasParts ? Bytes.longAt(record, idAt + 8) : 0,
-        hasParts && (record[0] & HAS_LOG) != 0 ? ChangeLog.Position.read(record, idAt + 16) : null);
+        hasParts && (record[at] & HAS_LOG) != 0
+            ? ChangeLog.Position.read(record, idAt + 16)
+            : null);
   }
 
   Header withParts(long newId, long newLastNumber) {

@@ -2,6 +2,7 @@ package dev.varve.server.datatype;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.kv.ByteSlice;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.writepath.Scan;
@@ -205,9 +206,12 @@ final class MemberMap {
   private void visitByName(byte[] from, BiPredicate<byte[], byte[]> visitor) {
     try (Scan scan = parts.scan(names, from)) {
       while (scan.next()) {
-        byte[] key = Bytes.tail(scan.key(), Parts.PREFIX);
-        byte[] stored = scan.value();
-        byte[] name = key.length > NAME_BYTES_MAX ? nameAt(Bytes.longAt(stored, 0)) : key;
+        byte[] key = Bytes.tail(scan.borrowKey(), Parts.PREFIX);
+        ByteSlice stored = scan.borrowValue();
+        byte[] name =
+            key.length > NAME_BYTES_MAX
+                ? nameAt(Bytes.longAt(stored.array(), stored.offset()))
+                : key;
         if (!visitor.test(name, Bytes.tail(stored, Long.BYTES))) {
           return;
         }

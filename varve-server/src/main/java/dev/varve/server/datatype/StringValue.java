@@ -69,45 +69,61 @@ public final class StringValue {
     return read(0, length());
   }
 
-  /// Returns a copy of `count` bytes. Bytes after the end are zero.
-  public byte[] read(int from, int count) {
-    byte[] bytes = new byte[count];
-    int end = Math.min(from + count, length());
-    if (!entry.isInline()) {
-      Blocks blocks = Blocks.of(entry);
-      for (int at = from; at < end; at += span(at, end, Blocks.BYTES)) {
-        int size = span(at, end, Blocks.BYTES);
-        loadBlock(blocks, at / Blocks.BYTES);
-        int start = at % Blocks.BYTES;
-        if (block == null) {
-          readChunks(at, at + size, bytes, at - from);
-        } else if (start < block.length) {
-          System.arraycopy(block, start, bytes, at - from, Math.min(size, block.length - start));
-        }
-      }
-    } else if (from < end) {
-      System.arraycopy(entry.record(), entry.bodyOffset() + from, bytes, 0, end - from);
-    }
-    return bytes;
+  /// Receives `count` bytes of an array from `start` on, which are at `position` in the string.
+  private interface Piece {
+    void accept(byte[] array, int start, int count, int position);
   }
 
-  /// Returns the number of set bits in a range of bytes within the string.
-  public long countBits(int from, int end) {
+  /// Visits the stored bytes in a range. The others are zero.
+  private void visit(int from, int to, Piece visitor) {
+    int end = Math.min(to, length());
     if (entry.isInline()) {
-      return countBits(entry.record(), entry.bodyOffset() + from, entry.bodyOffset() + end);
+      if (from < end) {
+        visitor.accept(entry.record(), entry.bodyOffset() + from, end - from, from);
+      }
+      return;
     }
     Blocks blocks = Blocks.of(entry);
-    long count = 0;
     for (int at = from, size; at < end; at += size) {
       loadBlock(blocks, at / Blocks.BYTES);
       int unit = block == null ? CHUNK : Blocks.BYTES;
       byte[] part = block == null ? chunkAt(at) : block;
       size = span(at, end, unit);
-      if (part != null) {
-        count += countBits(part, at % unit, Math.min(at % unit + size, part.length));
+      if (part != null && at % unit < part.length) {
+        visitor.accept(part, at % unit, Math.min(size, part.length - at % unit), at);
       }
     }
-    return count;
+  }
+
+  /// Returns a copy of `count` bytes. Bytes after the end are zero.
+  public byte[] read(int from, int count) {
+    byte[] bytes = new byte[count];
+    visit(
+        from,
+        from + count,
+        (array, start, size, at) -> System.arraycopy(array, start, bytes, at - from, size));
+    return bytes;
+  }
+
+  /// Returns true only if the string equals `other`. A string with gaps may never match.
+  public boolean matches(byte[] other) {
+    int[] unmatched = {other.length};
+    if (length() == other.length) {
+      visit(
+          0,
+          other.length,
+          (array, start, size, at) ->
+              unmatched[0] -=
+                  Arrays.equals(array, start, start + size, other, at, at + size) ? size : 0);
+    }
+    return exists() && length() == other.length && unmatched[0] == 0;
+  }
+
+  /// Returns the number of set bits in a range of bytes within the string.
+  public long countBits(int from, int end) {
+    long[] count = {0};
+    visit(from, end, (array, start, size, _) -> count[0] += countBits(array, start, start + size));
+    return count[0];
   }
 
   private static int countBits(byte[] bytes, int from, int end) {
@@ -126,15 +142,6 @@ public final class StringValue {
     if (index != blockIndex) {
       block = blocks.get(entry.parts(), index);
       blockIndex = index;
-    }
-  }
-
-  private void readChunks(int from, int end, byte[] target, int offset) {
-    for (int at = from; at < end; at += span(at, end, CHUNK)) {
-      byte[] chunk = chunkAt(at);
-      if (chunk != null) {
-        System.arraycopy(chunk, at % CHUNK, target, offset + at - from, span(at, end, CHUNK));
-      }
     }
   }
 

@@ -27,6 +27,9 @@ final class Evaluator {
   /// An event loop waits this long for other tasks before it queues its own.
   private static final long PATIENCE_NANOS = 5_000_000;
 
+  private static final long NAP_NANOS = 50_000;
+  private static final int NAPS_MAX = 10;
+
   /// After waiting in vain, the event loops queue their tasks at once for this long.
   static final long IMPATIENCE_NANOS = 50_000_000;
 
@@ -141,6 +144,10 @@ final class Evaluator {
 
   /// See [Shard#tryRun]. The task does not overtake queued ones.
   boolean tryRun(Runnable task) {
+    // Queueing behind a timer's task would move all sessions to the evaluator's thread for a while.
+    for (int naps = 0; naps < NAPS_MAX && !tasks.isEmpty() && isPatient(); naps++) {
+      LockSupport.parkNanos(this, NAP_NANOS);
+    }
     if (!acquire()) {
       return false;
     }

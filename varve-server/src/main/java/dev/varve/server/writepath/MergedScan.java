@@ -37,6 +37,14 @@ final class MergedScan implements Scan {
 
   @Override
   public boolean next() {
+    if (overlays.isEmpty()) {
+      value = null;
+      boolean continues = started;
+      started = true;
+      return continues
+          ? cursor.isValid() && (reverse ? cursor.previous() : cursor.next())
+          : reverse ? cursor.seekToLast() : cursor.seekToFirst();
+    }
     if (started && key == null) {
       return false;
     }
@@ -110,7 +118,9 @@ final class MergedScan implements Scan {
 
   @Override
   public byte[] key() {
-    return Objects.requireNonNull(key, "the scan is not positioned at an entry");
+    return overlays.isEmpty()
+        ? cursor.key()
+        : Objects.requireNonNull(key, "the scan is not positioned at an entry");
   }
 
   @Override
@@ -122,13 +132,13 @@ final class MergedScan implements Scan {
   }
 
   @Override
-  public byte[] valueStart(int count) {
-    if (value != null) {
-      return value;
-    }
-    ByteSlice stored = cursor.borrowValue();
-    return Arrays.copyOfRange(
-        stored.array(), stored.offset(), stored.offset() + Math.min(count, stored.length()));
+  public ByteSlice borrowKey() {
+    return overlays.isEmpty() ? cursor.borrowKey() : Scan.super.borrowKey();
+  }
+
+  @Override
+  public ByteSlice borrowValue() {
+    return value == null ? cursor.borrowValue() : Scan.super.borrowValue();
   }
 
   @Override

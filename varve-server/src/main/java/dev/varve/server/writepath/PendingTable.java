@@ -28,11 +28,6 @@ final class PendingTable implements Table {
   /// How many keys the previous overlay had, up to a limit.
   private int lastWrites;
 
-  /// The key that was used last and its hash, since most writes follow a read.
-  private byte[] lastKey = Overlay.ABSENT;
-
-  private long lastHash = KeyHash.of(lastKey);
-
   /// @param cache null if there is none, as when others may write the keyspace
   PendingTable(PendingView view, Keyspace keyspace, @Nullable ReadCache cache) {
     this.view = view;
@@ -52,7 +47,7 @@ final class PendingTable implements Table {
   }
 
   private byte @Nullable [] read(byte[] key, boolean caches) {
-    long hash = hash(key);
+    long hash = KeyHash.of(key);
     byte[] value = known(key, hash);
     if (value == null) {
       value = load(key, hash);
@@ -67,14 +62,6 @@ final class PendingTable implements Table {
   public byte @Nullable [] peek(byte[] key) {
     byte[] value = known(key, KeyHash.of(key));
     return value == Overlay.ABSENT ? null : value;
-  }
-
-  private long hash(byte[] key) {
-    if (key != lastKey) {
-      lastKey = key;
-      lastHash = KeyHash.of(key);
-    }
-    return lastHash;
   }
 
   private byte @Nullable [] known(byte[] key, long hash) {
@@ -105,7 +92,7 @@ final class PendingTable implements Table {
   public void put(byte[] key, byte[] value) {
     Limits.checkKey(key);
     Overlay overlay = writable();
-    Overlay.Write write = overlay.entry(key, hash(key));
+    Overlay.Write write = overlay.entry(key, KeyHash.of(key));
     boolean first = write.value == null;
     view.write(this, overlay, write, value);
     // The entry is now in the processor's cache. A key that is written again waits for `submit`.
@@ -136,7 +123,7 @@ final class PendingTable implements Table {
     new WriteBatch().deleteRange(keyspace, range);
     Overlay overlay = writable();
     for (byte[] key : List.copyOf(overlay.within(range).keySet())) {
-      view.write(this, overlay, overlay.entry(key, hash(key)), null);
+      view.write(this, overlay, overlay.entry(key, KeyHash.of(key)), null);
     }
     overlay.deletedRanges.add(range);
     view.recordRangeDeletion(this, overlay);

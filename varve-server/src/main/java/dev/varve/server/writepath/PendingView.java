@@ -36,7 +36,7 @@ public final class PendingView implements View {
   /// Heap bytes of a deferred action besides the data that it holds.
   private static final int ACTION_OVERHEAD = 96;
 
-  private static final long WRITE_BUFFER_BYTES_MIN = 32 << 20;
+  private static final long WRITE_BUFFER_BYTES_MIN = 24 << 20;
 
   /// A step of the undo log.
   private sealed interface Undo {}
@@ -63,7 +63,10 @@ public final class PendingView implements View {
   private final Map<Integer, PendingTable> tables = new HashMap<>();
   private final List<Keyspace> sized = new ArrayList<>();
   private final List<PendingTable> written = new ArrayList<>();
-  private final List<Undo> undoLog = new ArrayList<>();
+
+  /// Each batch has a new list, because the collector's write barrier is cheap for young objects.
+  private List<Undo> undoLog = new ArrayList<>();
+
   private final List<Deferred> deferred = new ArrayList<>();
   private long deferredBytes;
   private final Undo dropDeferred =
@@ -396,7 +399,7 @@ public final class PendingView implements View {
 
   private void startBatch() {
     written.clear();
-    undoLog.clear();
+    undoLog = new ArrayList<>();
     deferred.clear();
     deferredBytes = 0;
     bytes = 0;

@@ -141,7 +141,11 @@ final class ReadCache {
       replacedBytes += (long) change * (HEADER + key.length + space);
       writeValue(segment(position), offset(position), key, value);
     } else {
-      replacedBytes += stored == NO_VALUE && space > 0 ? 0 : HEADER + key.length + space;
+      if (position + HEADER + key.length + space == head) {
+        head = position; // Usually the command has just found the key to be absent.
+      } else {
+        replacedBytes += stored == NO_VALUE && space > 0 ? 0 : HEADER + key.length + space;
+      }
       slots[slot] = 0;
       usedSlots--;
       // A value that has grown will probably grow again.

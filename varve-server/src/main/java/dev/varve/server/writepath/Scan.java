@@ -1,11 +1,14 @@
 package dev.varve.server.writepath;
 
+import dev.varve.kv.ByteSlice;
+
 /// An ordered scan of a [Table], positioned before its first entry.
 ///
 /// The table may be written during the scan. Whether the scan sees writes ahead of its position is
 /// unspecified.
 ///
 /// @lifetime must be closed before the command returns
+
 public interface Scan extends AutoCloseable {
   /// Moves to the next entry and returns whether there is one.
   boolean next();
@@ -16,9 +19,14 @@ public interface Scan extends AutoCloseable {
   /// Returns the current value.
   byte[] value();
 
-  /// Returns at least the first `count` bytes of the current value, or all of a shorter one.
-  default byte[] valueStart(int count) {
-    return value();
+  /// Returns the current key without copying it, valid until the scan moves.
+  default ByteSlice borrowKey() {
+    return new ByteSlice().wrap(key());
+  }
+
+  /// Returns the current value without copying it, valid until the scan moves.
+  default ByteSlice borrowValue() {
+    return new ByteSlice().wrap(value());
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.varve.base.Bytes;
 import java.util.Arrays;
 
 /// Walks over the entries of a memtable as of a sequence number: keys rising, and of each key its
-/// revisions, newest first, or the newest alone. Who asks for all revisions is taken to walk far.
+/// revisions, newest first, or the newest alone.
 ///
 /// It stays good while the writer inserts: it shows every entry up to its sequence number that was
 /// there when it was sought, once, in order; later entries it does not show, or shows in their
@@ -16,6 +16,8 @@ import java.util.Arrays;
 /// @lifetime as long as the memtable, of which it keeps parts from the collector: arrays that it
 ///   gives are the memtable's own, never change where an entry lies, and must not be changed
 public final class MemtableCursor {
+  private static final int FETCH_RECORDS = 16;
+
   private final RecordArena arena;
   private final KeyTree tree;
   private final long sequence;
@@ -27,6 +29,7 @@ public final class MemtableCursor {
 
   private int count;
   private int rank;
+  private int steps;
   private int record;
   private long key;
   private long value;
@@ -86,6 +89,9 @@ public final class MemtableCursor {
       }
     }
     rank++;
+    if (++steps % FETCH_RECORDS == 2) {
+      fetch();
+    }
     return settleForward();
   }
 
@@ -109,18 +115,12 @@ public final class MemtableCursor {
 
   private void enterLeaf() {
     count = Leaf.copyOrder(path.leaf(), arena, slots);
-    if (!newestOnly) {
-      fetch();
-    }
   }
 
-  /**
-   * Has the processor fetch the leaf's records together; the walk would wait for one after the
-   * other.
-   */
+  /// Loads the next records of the leaf together, since the scan would wait for each in turn.
   private void fetch() {
     int sum = 0;
-    for (int i = 0; i < count; i++) {
+    for (int i = rank; i < Math.min(count, rank + FETCH_RECORDS); i++) {
       sum += arena.fetch(Leaf.address(path.leaf(), slots[i]));
     }
     fetched = sum;
@@ -139,6 +139,10 @@ public final class MemtableCursor {
       }
       enterLeaf();
       rank = 0;
+      if (steps >= 2) {
+        steps = 2;
+        fetch();
+      }
     }
   }
 

@@ -146,8 +146,8 @@ final class GeoSearch {
     for (Span scores : shape.cover(center)) {
       set.visit(
           set.countBelow((double) scores.from(), false),
-          set.countBelow((double) scores.to(), false),
-          each -> consider(each, hits));
+          set.size(),
+          each -> each.score() < (double) scores.to() && consider(each, hits));
     }
     keepBest(hits);
     if (destination == null) {

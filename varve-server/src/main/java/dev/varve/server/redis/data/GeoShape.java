@@ -14,6 +14,7 @@ import java.util.Set;
 /// @param unit the meters per unit of reported distances
 record GeoShape(boolean box, double east, double north, double unit) {
   private static final double HALF_EQUATOR_METERS = 20037726.37;
+  private static final double MARGIN_DEGREES = 1e-5;
 
   /// A cell and its neighbors, in the order in which Redis returns unsorted results.
   private static final int[][] NEIGHBORS = {
@@ -59,27 +60,38 @@ record GeoShape(boolean box, double east, double north, double unit) {
 
   /// Returns disjoint ranges of scores that cover the shape.
   Set<Span> cover(GeoPoint center) {
-    int bits = precision(center);
+    double height = Math.toDegrees(north / GeoPoint.EARTH_RADIUS_METERS);
+    double poleward = Math.toRadians(Math.min(90, Math.abs(center.latitude()) + height));
+    double sine = east / GeoPoint.EARTH_RADIUS_METERS / 2 / Math.cos(poleward);
+    double width = Math.toDegrees(2 * Math.asin(Math.min(1, sine)));
+    int bits = precision(center, width, height);
     long column = GeoPoint.cell(center.longitude(), GeoPoint.LONGITUDE_MAX, bits);
     long row = GeoPoint.cell(center.latitude(), GeoPoint.LATITUDE_MAX, bits);
     long mask = (1L << bits) - 1;
     int shift = 2 * (GeoPoint.BITS - bits);
     Set<Span> ranges = new LinkedHashSet<>();
     for (int[] offset : NEIGHBORS) {
-      long cell = GeoPoint.interleave((column + offset[0]) & mask, (row + offset[1]) & mask);
-      ranges.add(new Span(cell << shift, (cell + 1) << shift));
+      if (bits == 1
+          || (reaches(center.longitude(), offset[0] * width, GeoPoint.LONGITUDE_MAX, bits)
+              && reaches(center.latitude(), offset[1] * height, GeoPoint.LATITUDE_MAX, bits))) {
+        long cell = GeoPoint.interleave((column + offset[0]) & mask, (row + offset[1]) & mask);
+        ranges.add(new Span(cell << shift, (cell + 1) << shift));
+      }
     }
     return ranges;
   }
 
-  /// Returns a number of bits per coordinate at which three by three cells cover the shape.
-  private int precision(GeoPoint center) {
+  /// Returns whether a step is zero or, with a margin for rounding, leaves the center's cell.
+  private static boolean reaches(double center, double step, double max, int bits) {
+    double end = center + step + Math.copySign(MARGIN_DEGREES, step);
+    return step == 0 || GeoPoint.cell(end, max, bits) != GeoPoint.cell(center, max, bits);
+  }
+
+  /// Returns a number of bits per coordinate at which three by three cells cover the shape, which
+  /// extends this many degrees from its center.
+  private int precision(GeoPoint center, double width, double height) {
     double reach = box ? Math.hypot(east, north) : east;
     int bits = Math.clamp(Math.getExponent(HALF_EQUATOR_METERS / reach), 1, GeoPoint.BITS);
-    double height = Math.toDegrees(north / GeoPoint.EARTH_RADIUS_METERS);
-    double poleward = Math.toRadians(Math.min(90, Math.abs(center.latitude()) + height));
-    double sine = east / GeoPoint.EARTH_RADIUS_METERS / 2 / Math.cos(poleward);
-    double width = Math.toDegrees(2 * Math.asin(Math.min(1, sine)));
     while (bits > 1
         && !(fits(center.longitude(), width, GeoPoint.LONGITUDE_MAX, bits)
             && fits(center.latitude(), height, GeoPoint.LATITUDE_MAX, bits))) {

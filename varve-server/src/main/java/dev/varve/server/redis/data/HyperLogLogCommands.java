@@ -34,7 +34,7 @@ final class HyperLogLogCommands {
         (c, a) ->
             Reply.of(
                 a.size() == 2
-                    ? estimates.count(c.db().tuning(), a.get(1), load(StringCommands.open(c, a)))
+                    ? estimates.count(c.db().tuning(), a.get(1), StringCommands.open(c, a))
                     : union(c, a).count()));
     table.add(
         "pfmerge destination [key ...]",

@@ -6,7 +6,6 @@ import dev.varve.server.datatype.Members;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -33,10 +32,9 @@ final class Listings {
                 last,
                 (name, value) -> {
                   last = name;
-                  return sink.test(
-                      withNames && withValues
-                          ? new Reply.Sequence(List.of(Reply.bulk(name), Reply.bulk(value)))
-                          : Reply.bulk(withNames ? name : value));
+                  // A page never ends between a name and its value.
+                  boolean more = !withNames || sink.test(Reply.bulk(name));
+                  return withValues ? sink.test(Reply.bulk(value)) : more;
                 });
           }
         });

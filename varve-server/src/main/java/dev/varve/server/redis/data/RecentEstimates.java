@@ -1,5 +1,6 @@
 package dev.varve.server.redis.data;
 
+import dev.varve.server.datatype.StringValue;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Tuning;
 import java.util.Arrays;
@@ -15,13 +16,13 @@ final class RecentEstimates {
 
   private final AtomicReferenceArray<@Nullable Estimate> byKey = new AtomicReferenceArray<>(32);
 
-  /// @param counter must not change afterwards
-  long count(Tuning tuning, byte[] key, HyperLogLog counter) {
+  long count(Tuning tuning, byte[] key, StringValue string) {
     int slot = Math.floorMod(Arrays.hashCode(key), byKey.length());
     Estimate known = byKey.get(slot);
     if (known == null
-        || !Arrays.equals(known.encoded, counter.encoded())
+        || !string.matches(known.encoded)
         || !tuning.allows(Shortcut.RECENT_ESTIMATE)) {
+      HyperLogLog counter = HyperLogLog.load(string);
       known = new Estimate(counter.encoded(), counter.count());
       byKey.set(slot, known);
     }

@@ -12,9 +12,6 @@ final class Lookahead {
   private static final int WORD_BYTES_MAX = 128;
 
   private final RedisService service;
-  private final byte[][] keys = new byte[Database.PREFETCH_MAX][];
-  private final byte[][] thirdWords = new byte[Database.PREFETCH_MAX][];
-  private final byte[][] lastWords = new byte[Database.PREFETCH_MAX][];
 
   Lookahead(RedisService service) {
     this.service = service;
@@ -26,8 +23,12 @@ final class Lookahead {
     if (session.multi != null
         || (service.partitions != null && service.partitions.isSharded())
         || !service.tuning.allows(Shortcut.LOOKAHEAD)) {
-      return keys.length;
+      return Database.PREFETCH_MAX;
     }
+    // New arrays cost less than the collector's write barrier for old ones.
+    byte[][] keys = new byte[Database.PREFETCH_MAX][];
+    byte[][] thirdWords = new byte[keys.length][];
+    byte[][] lastWords = new byte[keys.length][];
     int seen = 0;
     int keyCount = 0;
     int memberCount = 0;

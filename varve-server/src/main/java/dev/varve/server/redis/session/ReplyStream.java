@@ -115,6 +115,11 @@ public final class ReplyStream implements AutoCloseable {
     return listing;
   }
 
+  /// Returns an upper bound of the encoded size of the last page.
+  long pageSize() {
+    return pageSize;
+  }
+
   boolean hasEnded() {
     return sent >= listing().count();
   }

@@ -1,8 +1,6 @@
 package dev.varve.server.redis.session;
 
 import dev.varve.server.command.Errors;
-import dev.varve.server.redis.wire.ReplyEncoder;
-import dev.varve.server.reply.Reply;
 import dev.varve.server.writepath.CommitFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -76,7 +74,7 @@ final class Streaming {
     page.streaming = this;
     page.opens = first ? stream.listing() : null;
     page.replies().addAll(stream.nextPage());
-    page.bytes = ReplyEncoder.size(new Reply.Sequence(page.replies()));
+    page.bytes = stream.pageSize();
     return page;
   }
 

@@ -66,11 +66,21 @@ public final class ReplyEncoder {
   }
 
   public void encode(Reply reply, boolean resp3) {
+    if (reply instanceof Reply.Bulk bulk) {
+      encodeBulk(bulk);
+    } else {
+      encodeAny(reply, resp3);
+    }
+  }
+
+  private void encodeBulk(Reply.Bulk bulk) {
+    header('$', bulk.length());
+    content(bulk.bytes(), bulk.offset(), bulk.length());
+  }
+
+  private void encodeAny(Reply reply, boolean resp3) {
     switch (reply) {
-      case Reply.Bulk bulk -> {
-        header('$', bulk.length());
-        content(bulk.bytes(), bulk.offset(), bulk.length());
-      }
+      case Reply.Bulk bulk -> encodeBulk(bulk);
       case Reply.Simple simple -> line('+', simple.text());
       case Reply.Int integer -> header(':', integer.value());
       case Reply.Null _ when resp3 -> line('_', "");
@@ -121,8 +131,7 @@ public final class ReplyEncoder {
 
   private void counted(char type, String text) {
     header(type, text.length());
-    byte[] bytes = text.getBytes(ISO_8859_1);
-    content(Arrays.copyOf(bytes, text.length()), 0, text.length());
+    content(Arrays.copyOf(text.getBytes(ISO_8859_1), text.length()), 0, text.length());
   }
 
   private void header(char type, long number) {
@@ -154,7 +163,12 @@ public final class ReplyEncoder {
   }
 
   private void content(byte[] bytes, int offset, int count) {
-    copy(bytes, offset, count);
+    if (count <= buffer.length - length - 2) {
+      System.arraycopy(bytes, offset, buffer, length, count);
+      length += count;
+    } else {
+      copy(bytes, offset, count);
+    }
     put('\r');
     put('\n');
   }
