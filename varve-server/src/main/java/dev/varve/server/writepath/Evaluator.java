@@ -181,10 +181,12 @@ final class Evaluator {
       return;
     }
     try {
+      // With several shards the caller would need all of their locks again.
+      boolean returns = ofShards.length == 0;
       if (mayRunHere()) {
-        var _ = submitDue(again);
+        var _ = submitDue(returns ? again : waker);
       }
-      used = shards.stream().anyMatch(Shard::awaitsCommit);
+      used = returns && shards.getFirst().awaitsCommit();
       if (!mayRunHere() || hasUnhurried()) {
         wake();
       }

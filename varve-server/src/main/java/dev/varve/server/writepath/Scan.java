@@ -8,7 +8,6 @@ import dev.varve.kv.ByteSlice;
 /// unspecified.
 ///
 /// @lifetime must be closed before the command returns
-
 public interface Scan extends AutoCloseable {
   /// Moves to the next entry and returns whether there is one.
   boolean next();

@@ -19,6 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class Round {
   private static final FastThreadLocal<Round> CURRENT = new FastThreadLocal<>();
 
+  // A write that wakes a sleeping client costs more than one to a running client, so the replies of
+  // this many turns, or of this time, are sent together.
+  private static final int FLUSH_TURNS = 16;
+  private static final long FLUSH_NANOS = 400_000;
+
   /// Holds input while it is parsed, and output while it is encoded.
   final byte[] scratch = new byte[16 << 10];
 
@@ -30,6 +35,9 @@ final class Round {
   private final Runnable end = this::end;
   private final Runnable again = this::commitSoon;
   private final AtomicBoolean uncommitted = new AtomicBoolean();
+
+  private int turns;
+  private long flushedAt;
 
   private Round(RedisService service, EventLoop loop) {
     this.service = service;
@@ -56,14 +64,16 @@ final class Round {
     return answered;
   }
 
-  /// Notes that a session has had its turn, and sends the replies that are ready.
+  /// Notes that a session has had its turn, and may send the replies that are ready.
   ///
   /// @param ranHere false if the turn was queued for another thread
   void afterTurn(boolean ranHere) {
     if (ranHere) {
       commitSoon();
     }
-    flush();
+    if (++turns >= FLUSH_TURNS || System.nanoTime() - flushedAt > FLUSH_NANOS) {
+      flush();
+    }
   }
 
   private void commitSoon() {
@@ -102,8 +112,10 @@ final class Round {
   }
 
   private void flush() {
+    turns = 0;
     for (Connection next = unflushed.poll(); next != null; next = unflushed.poll()) {
       next.flush();
     }
+    flushedAt = System.nanoTime();
   }
 }

@@ -65,7 +65,6 @@ final class Busy {
     long began = System.nanoTime();
     admit();
     boolean rejects = millis >= service.config().number(Setting.BUSY_REPLY_THRESHOLD);
-
     for (ClientSession session : service.sessions.values()) {
       if (session.loggedIn) {
         session.answerAtOnce(args -> answer(session, args, run, rejects && !run.killed));
@@ -78,7 +77,6 @@ final class Busy {
   /// Releases the snapshot of a script that has ended.
   void scriptEnded() {
     failed.clear();
-
     if (snapshot != null) {
       snapshot.close();
       snapshot = null;
