@@ -46,6 +46,13 @@ run() { measure "$1" -c 50 -d 100 -r 100000 -t "$2" -P "$3" -n "$4"; }
 # memory PID: prints the resident memory and its peak in MiB.
 memory() { awk '/^VmHWM/ { peak = $2 } /^VmRSS/ { printf "%d | %d", $2 / 1024, peak / 1024 }' "/proc/$1/status"; }
 
+# cpu PORT: prints the CPU time of a server's process and its children in microseconds.
+cpu() {
+  local pid
+  pid=$(valkey-cli -p "$1" info server | tr -d '\r' | sed -n 's/^process_id://p')
+  awk -v tick="$(getconf CLK_TCK)" '{ printf "%.0f\n", ($14 + $15 + $16 + $17) * 1000000 / tick }' "/proc/$pid/stat"
+}
+
 millis() { echo $(($(date +%s%N) / 1000000)); }
 
 # rounds COMMAND...: measures both servers in turn. Round 0 warms them up and is not counted.
@@ -54,8 +61,11 @@ rounds() {
     for pipeline in 16 1; do
       for test in "$@"; do
         for each in "$port" "$peer_port"; do
-          run "$each" "$test" "$pipeline" $(((pipeline == 1 ? 1 : 12) * ${REQUESTS:-40000})) \
-            >>"$work/$((round > 0))-$test-$pipeline-$each"
+          local requests=$(((pipeline == 1 ? 1 : 12) * ${REQUESTS:-40000})) before
+          local results=$work/$((round > 0))-$test-$pipeline-$each
+          before=$(cpu "$each")
+          run "$each" "$test" "$pipeline" "$requests" >>"$results"
+          echo $((1000 * ($(cpu "$each") - before) / requests)) >>"$results.nanos"
         done
       done
     done
@@ -93,15 +103,16 @@ speed() {
   rounds "${fixed[@]}"
   local resident="| ${fixed[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
   rounds "${growing[@]}"
-  echo '| Command | Pipeline | Varve, requests/s | p99, ms | Valkey, requests/s | p99, ms | Ratio | Ratio of p99 |'
-  echo '|---|--:|--:|--:|--:|--:|--:|--:|'
+  echo '| Command | Pipeline | Varve, requests/s | p99, ms | CPU, µs | Valkey, requests/s | p99, ms | CPU, µs | Ratio of rates | Valkey ÷ Varve, CPU |'
+  echo '|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|'
   for pipeline in 1 16; do
     for test in "${fixed[@]}" "${growing[@]}"; do
       results=$work/1-$test-$pipeline
-      echo "$test $pipeline $(median "$results-$port") $(median "$results-$peer_port")"
+      echo "$test $pipeline $(median "$results-$port") $(median "$results-$port.nanos")" \
+        "$(median "$results-$peer_port") $(median "$results-$peer_port.nanos")"
     done
-  done | awk '{ printf "| `%s` | %d | %d | %.1f | %d | %.1f | %.2f | %.2f |\n",
-    toupper($1), $2, $3, $4, $5, $6, $3 / $5, $4 / $6 }'
+  done | awk '{ printf "| `%s` | %d | %d | %.1f | %.1f | %d | %.1f | %.1f | %.2f | %.2f |\n",
+    toupper($1), $2, $3, $4, $5 / 1000, $6, $7, $8 / 1000, $3 / $6, $8 / $5 }'
   printf '\n| Resident MiB after | Varve | peak | Valkey | peak |\n|---|--:|--:|--:|--:|\n%s\n' "$resident"
   [ ${#growing[@]} = 0 ] || echo "| ${growing[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
   kill "$pid" "$peer_pid"
@@ -198,13 +209,6 @@ capacity() {
   echo "set $(measure "$port" -c 50 -n 100000 -r "$keys" -t set -d 1024)"
   info 'connected_clients|db0|disk_bytes|heap_max|total_error_replies|evicted_clients'
   grep -E 'RssAnon|RssFile' "/proc/$(info process_id | cut -d: -f2)/status"
-}
-
-# cpu PORT: prints the CPU time of a server's process in microseconds.
-cpu() {
-  local pid
-  pid=$(valkey-cli -p "$1" info server | tr -d '\r' | sed -n 's/^process_id://p')
-  awk -v tick="$(getconf CLK_TCK)" '{ printf "%.0f\n", ($14 + $15) * 1000000 / tick }' "/proc/$pid/stat"
 }
 
 scripts() {

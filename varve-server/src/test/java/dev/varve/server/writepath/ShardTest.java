@@ -14,6 +14,7 @@ import dev.varve.kv.LimitException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
 import dev.varve.server.tuning.Tuning;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the write path with a committer that applies batches late, as a replicated log does.
 @Timeout(120)
@@ -125,6 +128,33 @@ final class ShardTest {
     assertFalse(committed.isDone());
     apply(proposal);
     assertTrue(committed.get());
+  }
+
+  @Test
+  void thread_that_ends_a_round_syncs_its_batch(@TempDir Path directory) {
+    try (Store durable = Varve.open(directory);
+        Shard local =
+            new Shard(durable, new LocalCommitter(durable), 0, 1 << 20, Tuning.STANDARD)) {
+      Table written = local.view().table("test", KeyspaceOptions.of(EngineKind.RBTREE));
+      local.start();
+      // The evaluator's thread submits whatever is open when it first runs.
+      local.call(() -> true).join();
+      List<Thread> completers = new CopyOnWriteArrayList<>();
+      while (!completers.contains(Thread.currentThread())) {
+        long syncs = durable.stats().log().syncs();
+        CompletableFuture<Long> syncsAtReply = new CompletableFuture<>();
+        boolean ran =
+            local.tryRun(() -> {
+              written.put(KEY, KEY);
+              local.afterCommit(_ -> {
+                completers.add(Thread.currentThread());
+                syncsAtReply.complete(durable.stats().log().syncs());
+              });
+            });
+        local.endRound(() -> local.execute(() -> {}));
+        assertTrue(!ran || syncsAtReply.join() > syncs);
+      }
+    }
   }
 
   @Test

@@ -143,7 +143,8 @@ final class GeoSearch {
       throw error("the ANY argument requires COUNT argument");
     }
     List<Hit> hits = new ArrayList<>();
-    for (Span scores : shape.cover(center)) {
+    // A polygon's edges can leave the circle around its vertices.
+    for (Span scores : shape.cover(center, polygon == null)) {
       set.visit(
           set.countBelow((double) scores.from(), false),
           set.size(),

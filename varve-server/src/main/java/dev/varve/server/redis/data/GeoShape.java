@@ -59,7 +59,9 @@ record GeoShape(boolean box, double east, double north, double unit) {
   }
 
   /// Returns disjoint ranges of scores that cover the shape.
-  Set<Span> cover(GeoPoint center) {
+  ///
+  /// @param tight false to include the neighboring cells that the shape does not reach
+  Set<Span> cover(GeoPoint center, boolean tight) {
     double height = Math.toDegrees(north / GeoPoint.EARTH_RADIUS_METERS);
     double poleward = Math.toRadians(Math.min(90, Math.abs(center.latitude()) + height));
     double sine = east / GeoPoint.EARTH_RADIUS_METERS / 2 / Math.cos(poleward);
@@ -71,7 +73,8 @@ record GeoShape(boolean box, double east, double north, double unit) {
     int shift = 2 * (GeoPoint.BITS - bits);
     Set<Span> ranges = new LinkedHashSet<>();
     for (int[] offset : NEIGHBORS) {
-      if (bits == 1
+      if (!tight
+          || bits == 1
           || (reaches(center.longitude(), offset[0] * width, GeoPoint.LONGITUDE_MAX, bits)
               && reaches(center.latitude(), offset[1] * height, GeoPoint.LATITUDE_MAX, bits))) {
         long cell = GeoPoint.interleave((column + offset[0]) & mask, (row + offset[1]) & mask);
