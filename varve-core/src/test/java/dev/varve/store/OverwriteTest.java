@@ -100,7 +100,7 @@ final class OverwriteTest {
 
   @Test
   void overwrites_cause_a_flush_although_memory_does_not_grow() {
-    data = store.keyspace("small", KeyspaceOptions.parse("engine=lsm;memtable=256KiB"));
+    data = store.keyspace("small", KeyspaceOptions.parse("engine=lsm\nmemtable=256KiB"));
     overwrite(50, 400);
     var lsm = data.stats().lsm();
     assertTrue(lsm.flushes().count() + lsm.memtables().sealed() > 0);
