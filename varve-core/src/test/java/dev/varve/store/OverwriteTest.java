@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -135,7 +136,7 @@ final class OverwriteTest {
   }
 
   private WriteBatch randomBatch(
-      SplittableRandom random, int keys, TreeMap<Integer, byte[]> model) {
+      SplittableRandom random, int keys, SortedMap<Integer, byte[]> model) {
     WriteBatch batch = new WriteBatch();
     for (int left = random.nextInt(40); left >= 0; left--) {
       int number = random.nextInt(keys);

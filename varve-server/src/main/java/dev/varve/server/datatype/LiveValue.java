@@ -51,6 +51,7 @@ final class LiveValue {
   private final ResidentPages resident;
   private final long id;
 
+  /// By the [#spread] of the page number.
   private final LongObjectHashMap<Dirty> dirty = new LongObjectHashMap<>(4);
 
   /// Closes the ring of the dirty pages: the oldest one is its newer neighbor.
@@ -88,7 +89,7 @@ final class LiveValue {
   }
 
   boolean isDirty(long page) {
-    return dirty.containsKey(page);
+    return dirty.containsKey(spread(page));
   }
 
   boolean isSaved() {
@@ -139,7 +140,7 @@ final class LiveValue {
       }
     }
     for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
-      Dirty state = requireNonNull(dirty.get(edit.page()));
+      Dirty state = requireNonNull(dirty.get(spread(edit.page())));
       resident.evict(state);
       state.dropLast(edit.encoded().remaining());
       if (state.length() == 0) {
@@ -169,7 +170,7 @@ final class LiveValue {
 
   /// Returns a page, or null if the stored one is current.
   @Nullable Page page(long number) {
-    Dirty state = dirty.get(number);
+    Dirty state = dirty.get(spread(number));
     return state == null ? null : content(state);
   }
 
@@ -269,11 +270,16 @@ final class LiveValue {
     }
   }
 
+  /// Maps page numbers one to one. Consecutive keys would form a run that each removal scans.
+  private static long spread(long number) {
+    return number * 0x9E3779B97F4A7C15L;
+  }
+
   private Dirty track(long number) {
-    Dirty state = dirty.get(number);
+    Dirty state = dirty.get(spread(number));
     if (state == null) {
       state = new Dirty(number, log == null ? 0 : log.last());
-      dirty.put(number, state);
+      dirty.put(spread(number), state);
       state.older = ring.older;
       state.newer = ring;
       requireNonNull(ring.older).newer = state;
@@ -301,7 +307,7 @@ final class LiveValue {
 
   /// Returns whether the log has edits of the page.
   private boolean remove(long number) {
-    Dirty state = dirty.remove(number);
+    Dirty state = dirty.remove(spread(number));
     if (state == null) {
       return false;
     }

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///   the order is of 64 keys, too large to be replaced by one store, and readers have a way without
 ///   it
 public final class Memtable implements AutoCloseable {
-  /* Structure. Records (RecordArena) are written once, and reused when unreachable. A B+Tree (KeyTree) leads from a key to its
-   * newest record, each record to the revision before. Ranges (RangeTombstones) are a persistent
-   * tree.
+  /* Structure. Records (RecordArena) are written once, and reused when unreachable.
+   * A B+Tree (KeyTree) leads from a key to its newest record, each record to the revision before.
+   * Ranges (RangeTombstones) are a persistent tree.
    *
    * I1: a record is complete before its address is released, and does not change while a
    *     reader can reach it.
