@@ -44,7 +44,6 @@ final class LsmState {
   private volatile boolean closed;
 
   LsmState(MemoryBudget budget, ReaderEpochs epochs, EngineServices services) {
-
     this.epochs = epochs;
     this.services = services;
     this.state = new ReadState(new Memtable(0, budget), List.of(), List.of(), FileSet.empty());

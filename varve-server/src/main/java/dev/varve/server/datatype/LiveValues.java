@@ -51,9 +51,6 @@ final class LiveValues {
   /// By value id, least recently used first.
   private final SequencedMap<Long, State> states = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// The state that was used last, which a command needs twice.
-  private @Nullable State recent;
-
   private long logBytesMax = 4 << 20;
   private long heapBytesMax = 64 << 20;
   private long heapBytes;
@@ -129,16 +126,13 @@ final class LiveValues {
   }
 
   private State state(Entry entry, long id) {
-    State state = recent != null && recent.id == id ? recent : states.get(id);
+    State state = states.get(id);
     if (state == null) {
       while (states.size() >= VALUES_MAX || heapBytes > 2 * heapBytesMax) {
         drop(states.firstEntry().getKey());
       }
       state = new State(id, entry);
       states.put(id, state);
-    }
-    if (recent != state) {
-      recent = state;
     }
     return state;
   }
@@ -158,7 +152,6 @@ final class LiveValues {
 
   /// Frees a value's memory. Its log stays, and is replayed if the value is used again.
   void drop(long id) {
-    recent = null;
     State state = states.remove(id);
     if (state != null) {
       update(state, null);

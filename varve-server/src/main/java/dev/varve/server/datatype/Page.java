@@ -16,7 +16,7 @@ final class Page extends Packed {
   private int length;
   private boolean shared = true;
 
-  /// Set while a [LiveValue] tracks the changes of this object.
+  /// The state under which a [LiveValue] last tracked this object. It may have been stored since.
   LiveValue.@Nullable Dirty dirty;
 
   @SuppressWarnings("UnusedVariable") // The compiler would drop loads whose results are unused.

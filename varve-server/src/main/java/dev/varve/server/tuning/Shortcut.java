@@ -8,6 +8,12 @@ public enum Shortcut {
   LOOKAHEAD,
   /// An event loop evaluates short commands itself.
   EVENT_LOOP_EVALUATION,
+  /// A thread that has nothing else to evaluate syncs its batch itself.
+  CALLER_SYNC,
+  /// An event loop sends the replies of several turns together.
+  GROUPED_REPLIES,
+  /// A geographic search skips the neighboring cells that its shape does not reach.
+  TIGHT_COVER,
   /// A command keeps the pages that it has read last.
   RECENT_PAGES,
   /// A write of a member uses the entry that was just read.

@@ -3,6 +3,7 @@ package dev.varve.server.writepath;
 import dev.varve.kv.DiskFullException;
 import dev.varve.kv.Store;
 import dev.varve.kv.WriteBatch;
+import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.tuning.Tuning;
 import java.util.ArrayDeque;
@@ -316,7 +317,7 @@ public final class Shard implements Executor, AutoCloseable {
     boolean reuses = committer.appliesImmediately() && view.bytes() < 2 * BATCH_BYTES;
     WriteBatch batch = view.addTo(reuses ? reusedBatch.clear() : new WriteBatch());
     CompletableFuture<?> done =
-        syncer == null
+        syncer == null || !view.tuning().allows(Shortcut.CALLER_SYNC)
             ? committer.commit(term, batch)
             : committer.commitAndSync(term, batch, syncer);
     if (!batch.freesSpace()) {

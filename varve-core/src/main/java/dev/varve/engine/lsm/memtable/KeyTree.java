@@ -83,7 +83,7 @@ final class KeyTree {
       for (int i = 0; i < hinted.length; i++) {
         hinted[i] = SlotHints.hash(keys.array(), keys.offset(i), keys.length(i));
       }
-      hints.prefetch(hinted, hinted.length, arena);
+      hints.prefetch(hinted, arena);
     }
     long[][] leaves = new long[hinted.length][];
     int distinct = 0;

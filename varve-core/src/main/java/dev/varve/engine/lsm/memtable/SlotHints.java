@@ -67,21 +67,21 @@ final class SlotHints {
     return slot(hint) < Leaf.count(leaf) ? Leaf.address(leaf, slot(hint)) : 0;
   }
 
-  /// Replaces the first `count` hashes by the records that their hints lead to, or 0, and loads
-  /// those. Within each loop no load waits for another, so the cache misses overlap.
-  void prefetch(int[] hashes, int count, RecordArena arena) {
-    prefetchWays(hashes, count);
+  /// Replaces hashes by the records that their hints lead to, or 0, and loads those. Within each
+  /// loop no load waits for another, so the cache misses overlap.
+  void prefetch(int[] hashes, RecordArena arena) {
+    prefetchWays(hashes);
     long sum = 0;
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < hashes.length; i++) {
       hashes[i] = find(hashes[i]);
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < hashes.length; i++) {
       sum += Leaf.capacity(leaf(hashes[i]));
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < hashes.length; i++) {
       hashes[i] = record(hashes[i]);
     }
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < hashes.length; i++) {
       sum += hashes[i] == 0 ? 0 : arena.fetch(hashes[i]);
     }
     Prefetch.keep(sum);
@@ -114,16 +114,16 @@ final class SlotHints {
       long key = arena.key(record);
       hashes[slot] = hash(arena.array(record), (int) (key >>> 32), (int) key);
     }
-    prefetchWays(hashes, hashes.length);
+    prefetchWays(hashes);
     for (int slot = 0; slot < hashes.length; slot++) {
       put(hashes[slot], leaf, slot);
     }
     Prefetch.keep(sum);
   }
 
-  private void prefetchWays(int[] hashes, int count) {
+  private void prefetchWays(int[] hashes) {
     long sum = 0;
-    for (int i = 0; i < count; i++) {
+    for (int i = 0; i < hashes.length; i++) {
       sum += entries[firstWay(hashes[i])] + entries[firstWay(hashes[i]) + WAYS - 1];
     }
     Prefetch.keep(sum);

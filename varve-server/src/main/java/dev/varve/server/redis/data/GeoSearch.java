@@ -8,6 +8,7 @@ import dev.varve.server.command.Context;
 import dev.varve.server.datatype.Scored;
 import dev.varve.server.datatype.SortedSetValue;
 import dev.varve.server.reply.Reply;
+import dev.varve.server.tuning.Shortcut;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -144,7 +145,8 @@ final class GeoSearch {
     }
     List<Hit> hits = new ArrayList<>();
     // A polygon's edges can leave the circle around its vertices.
-    for (Span scores : shape.cover(center, polygon == null)) {
+    boolean tight = polygon == null && context.db().tuning().allows(Shortcut.TIGHT_COVER);
+    for (Span scores : shape.cover(center, tight)) {
       set.visit(
           set.countBelow((double) scores.from(), false),
           set.size(),

@@ -4,6 +4,7 @@ import dev.varve.server.command.Args;
 import dev.varve.server.redis.session.ClientSession;
 import dev.varve.server.redis.session.ParallelReader;
 import dev.varve.server.redis.session.RedisService;
+import dev.varve.server.tuning.Shortcut;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Deque;
@@ -71,7 +72,9 @@ final class Round {
     if (ranHere) {
       commitSoon();
     }
-    if (++turns >= FLUSH_TURNS || System.nanoTime() - flushedAt > FLUSH_NANOS) {
+    if (++turns >= FLUSH_TURNS
+        || System.nanoTime() - flushedAt > FLUSH_NANOS
+        || !service.tuning.allows(Shortcut.GROUPED_REPLIES)) {
       flush();
     }
   }

@@ -131,7 +131,8 @@ public final class ReplyEncoder {
 
   private void counted(char type, String text) {
     header(type, text.length());
-    content(Arrays.copyOf(text.getBytes(ISO_8859_1), text.length()), 0, text.length());
+    byte[] bytes = text.getBytes(ISO_8859_1);
+    content(Arrays.copyOf(bytes, text.length()), 0, text.length());
   }
 
   private void header(char type, long number) {
