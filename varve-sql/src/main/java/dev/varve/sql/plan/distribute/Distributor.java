@@ -170,13 +170,12 @@ public final class Distributor {
               c.hasSource(),
               c.action(),
               c.clauses().stream()
-                  .map(
-                      when ->
-                          new Command.When(
-                              when.match(),
-                              central(when.condition(), wide),
-                              central(when.change(), wide),
-                              central(when.values(), wide)))
+                  .map(when ->
+                      new Command.When(
+                          when.match(),
+                          central(when.condition(), wide),
+                          central(when.change(), wide),
+                          central(when.values(), wide)))
                   .toList());
       case Command.Instead c ->
           new Command.Instead(
@@ -204,6 +203,11 @@ public final class Distributor {
   /// that row, so that the coordinator can fetch their rows once and index them.
   Placed placeUncorrelated(Rel rel) {
     crossesShards = true;
+    return placeWithholding(rel);
+  }
+
+  /// Places a plan so that the shards get no column of an enclosing row.
+  Placed placeWithholding(Rel rel) {
     List<Var> added = Rels.correlation(rel).stream().filter(withheld::add).toList();
     try {
       return place(rel);
@@ -225,7 +229,7 @@ public final class Distributor {
       case Rel.Window r -> reductions.window(r);
       case Rel.Limit r -> reductions.limit(r);
       case Rel.Lock r -> lock(r);
-      case Rel.Rows r -> rows(r);
+      case Rel.Rows r -> list(r);
       case Rel.Functions r -> functions(r);
       case Rel.CopyScan r ->
           new Placed.Central(
@@ -276,13 +280,10 @@ public final class Distributor {
   /// Notes the columns that copy a key from each of their sources.
   private void inheritKeys(List<Var> columns, List<? extends List<? extends Scalar>> sources) {
     IntStream.range(0, columns.size())
-        .filter(
-            i ->
-                sources.stream()
-                    .allMatch(
-                        source ->
-                            Route.plain(source.get(i)) instanceof Var copied
-                                && keys.contains(copied)))
+        .filter(i ->
+            sources.stream()
+                .allMatch(source ->
+                    Route.plain(source.get(i)) instanceof Var copied && keys.contains(copied)))
         .forEach(i -> keys.add(columns.get(i)));
   }
 
@@ -309,10 +310,9 @@ public final class Distributor {
         bounds.apply(fill.starts()),
         bounds.apply(fill.ends()),
         fill.fills().stream()
-            .map(
-                each ->
-                    new Rel.Fill(
-                        each.result(), each.value(), each.linear(), central(each.options(), false)))
+            .map(each ->
+                new Rel.Fill(
+                    each.result(), each.value(), each.linear(), central(each.options(), false)))
             .toList());
   }
 
@@ -326,7 +326,7 @@ public final class Distributor {
     return new Placed.Central(new Rel.CommonScan(table, scan.columns()), rows.isWide());
   }
 
-  private Placed rows(Rel.Rows rows) {
+  private Placed list(Rel.Rows rows) {
     if (rows.rows() instanceof LazyRows) {
       return new Placed.Central(rows, false);
     }
@@ -346,12 +346,11 @@ public final class Distributor {
     Rel plan =
         new Rel.Functions(
             IntStream.range(0, values.size())
-                .mapToObj(
-                    i ->
-                        new TableCall(
-                            values.get(i),
-                            calls.calls().get(i).fields(),
-                            calls.calls().get(i).columns()))
+                .mapToObj(i ->
+                    new TableCall(
+                        values.get(i),
+                        calls.calls().get(i).fields(),
+                        calls.calls().get(i).columns()))
                 .toList(),
             calls.ordinality());
     return shipped != null ? new Placed.Anywhere(plan) : new Placed.Central(plan, false);
@@ -381,12 +380,11 @@ public final class Distributor {
         Expressions expressions =
             new Expressions(this, result instanceof Placed.Sharded rows ? rows.route() : null);
         List<Scalar> shipped = new ArrayList<>();
-        rest.removeIf(
-            c ->
-                (Scalars.subqueries(List.of(c)).stream().allMatch(Shipping::isOperand)
-                            && !Scalars.isVolatile(c))
-                        == plain
-                    && expressions.shipInto(shipped, c));
+        rest.removeIf(c ->
+            (Scalars.subqueries(List.of(c)).stream().allMatch(Shipping::isOperand)
+                        && !Scalars.isVolatile(c))
+                    == plain
+                && expressions.shipInto(shipped, c));
         Rel plan = Rels.filter(result.plan(), shipped);
         result =
             result instanceof Placed.Sharded rows
@@ -557,7 +555,12 @@ public final class Distributor {
 
   /// Returns whether sending a plan's rows to the shards is better than fetching theirs.
   boolean isSmall(Rel plan) {
-    return estimator.applyAsDouble(plan) <= SENT_ROWS_MAX;
+    return rows(plan) <= SENT_ROWS_MAX;
+  }
+
+  /// Estimates a plan's rows. Of a distributed table, it knows only those of this shard.
+  double rows(Rel plan) {
+    return estimator.applyAsDouble(plan);
   }
 
   /// Returns the way in which a fragment reads rows that the coordinator sends along.
@@ -598,18 +601,16 @@ public final class Distributor {
   public static Rel.Gather narrowed(Rel.Gather gather, List<Scalar> conditions) {
     FunctionRegistry functions = gather.functions();
     List<Scalar> shipped = new ArrayList<>();
-    conditions.removeIf(
-        condition ->
-            gather.change() == null
-                && !(gather.changesSettings() && SideEffects.observes(condition))
-                && !(gather.crossesShards() && readsOtherRows(condition, gather))
-                && !Scalars.any(
-                    condition,
-                    part ->
-                        (part instanceof Subquery query && !Shipping.isOperand(query))
-                            || (!Shipping.runsOnShard(part, functions)
-                                && !Shipping.isConstant(part)))
-                && shipped.add(condition));
+    conditions.removeIf(condition ->
+        gather.change() == null
+            && !(gather.changesSettings() && SideEffects.observes(condition))
+            && !(gather.crossesShards() && readsOtherRows(condition, gather))
+            && !Scalars.any(
+                condition,
+                part ->
+                    (part instanceof Subquery query && !Shipping.isOperand(query))
+                        || (!Shipping.runsOnShard(part, functions) && !Shipping.isConstant(part)))
+            && shipped.add(condition));
     if (shipped.isEmpty()) {
       return gather;
     }

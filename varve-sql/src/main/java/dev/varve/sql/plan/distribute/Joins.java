@@ -79,17 +79,14 @@ record Joins(Distributor planner) {
   private static Rel withOwn(Rel plan, List<Scalar> conditions) {
     Set<Var> columns = Rels.columns(plan);
     List<Scalar> own = new ArrayList<>();
-    conditions.removeIf(
-        c ->
-            (c.is(Op.EQ) || c.is(Op.IN) || Scalars.isMembership(c))
-                && Scalars.reads(c, columns)
-                && c.args().stream()
-                    .allMatch(
-                        arg ->
-                            Shipping.isConstant(arg)
-                                || (Route.plain(arg) instanceof Var column
-                                    && columns.contains(column)))
-                && own.add(c));
+    conditions.removeIf(c ->
+        (c.is(Op.EQ) || c.is(Op.IN) || Scalars.isMembership(c))
+            && Scalars.reads(c, columns)
+            && c.args().stream()
+                .allMatch(arg ->
+                    Shipping.isConstant(arg)
+                        || (Route.plain(arg) instanceof Var column && columns.contains(column)))
+            && own.add(c));
     return Rels.filter(plan, own);
   }
 
@@ -98,10 +95,9 @@ record Joins(Distributor planner) {
     Set<Var> missing = new HashSet<>(all);
     missing.removeAll(Rels.columns(part.plan()));
     List<Scalar> ready = new ArrayList<>();
-    conditions.removeIf(
-        c ->
-            (last || (!Scalars.reads(c, missing) && !Scalars.isVolatile(c) && isEarly(part, c)))
-                && ready.add(c));
+    conditions.removeIf(c ->
+        (last || (!Scalars.reads(c, missing) && !Scalars.isVolatile(c) && isEarly(part, c)))
+            && ready.add(c));
     return planner.filter(part, ready);
   }
 
@@ -295,7 +291,12 @@ record Joins(Distributor planner) {
           join.type().returnsPairs() ? Routes.padded(host.route(), guest.route()) : host.route(),
           Rels.concat(host.inputs(), guest.inputs()));
     }
-    Placed each = left.isWide() && right.isWide() ? planner.placeUncorrelated(join.right()) : right;
+    Placed each =
+        left.isWide() && right.isWide()
+            ? planner.placeUncorrelated(join.right())
+            : new ClosestRows(planner).prefersOneFetch(left, join.right())
+                ? planner.placeWithholding(join.right())
+                : right;
     return new Placed.Central(
         new Rel.LoopJoin(join.type(), planner.central(left), planner.central(each)),
         left.isWide() || right.isWide());

@@ -110,7 +110,7 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
     Set<Var> outer = Rels.columns(left.plan());
     if (!(rows instanceof Rel.Filter filter)
         || !Collections.disjoint(Rels.correlation(filter.input()), outer)
-        || locksOrGathers(filter.input())) {
+        || locks(filter.input())) {
       return general;
     }
     Set<Var> own = Rels.columns(filter.input());
@@ -158,10 +158,8 @@ record SortedJoins(Optimizer optimizer, Estimates estimates) {
         : general;
   }
 
-  private static boolean locksOrGathers(Rel rel) {
-    return rel instanceof Rel.Lock
-        || rel instanceof Rel.Gather
-        || Rels.inputs(rel).stream().anyMatch(SortedJoins::locksOrGathers);
+  private static boolean locks(Rel rel) {
+    return rel instanceof Rel.Lock || Rels.inputs(rel).stream().anyMatch(SortedJoins::locks);
   }
 
   private static List<Limit> limits(List<Scalar> conditions, Set<Var> left, Set<Var> right) {
