@@ -37,6 +37,10 @@ final class Overloads {
   /// The cost of an operator of an extension's type without an operand of such a type.
   private static final long UNRELATED = 100;
 
+  /// Added for each string that must be parsed and is no literal. PostgreSQL accepts no such call,
+  /// so a signature that it does accept always wins.
+  private static final long PARSED_VALUE = 1000;
+
   private Overloads() {}
 
   /// Returns the position of the signature that needs the least conversion, the first on a tie, or
@@ -106,11 +110,16 @@ final class Overloads {
                   && from == PseudoType.LITERAL
                   && arguments.stream().anyMatch(type -> meetsArrays(signature, type))
               ? LITERAL_BESIDE_ARRAY
-              : cost(from == PseudoType.LITERAL ? SqlType.TEXT : from, to);
+              : from == PseudoType.LITERAL ? cost(SqlType.TEXT, to) : costOfValue(from, to);
     }
     return generic && cost < IMPOSSIBLE && element(signature, arguments) == null
         ? IMPOSSIBLE
         : cost;
+  }
+
+  private static long costOfValue(SqlType from, SqlType to) {
+    long cost = cost(from, to);
+    return cost == PARSING || cost == PARSING_AS_ARRAY ? cost + PARSED_VALUE : cost;
   }
 
   /// Returns whether a literal beside a value is more likely an array than an element. Arrays of

@@ -65,6 +65,7 @@ SELECT * FROM unnest('a:1A,2 b'::tsvector) => a|{1,2}|{A,D}; b|NULL|NULL
 SELECT to_tsvector('{"title": "Deep lakes", "tags": ["the", "ice"], "n": 3}'::json), to_tsvector('{"title": "Deep lakes", "n": "ice"}'::jsonb) => 'deep':1 'ice':5 'lake':2|'deep':3 'ice':1 'lake':4
 SELECT jsonb_to_tsvector('english', '{"depth": 30, "frozen": true, "name": "Lakes"}', '["key", "numeric"]') => '30':5 'depth':3 'frozen':7 'name':1
 SELECT json_to_tsvector('{}', '"keys"') => error 22023
+SELECT ts_headline('english', body, 'lake'), ts_headline('english', body::varchar, 'lake') FROM (VALUES ('deep lakes')) page (body) => deep <b>lakes</b>|deep <b>lakes</b>
 SELECT ts_headline('{"a": ["deep lakes", 1], "b": null}'::json, 'lake'), ts_headline('{"a": "deep lakes"}'::jsonb, 'lake') => {"a":["deep <b>lakes</b>",1],"b":null}|{"a": "deep <b>lakes</b>"}
 
 ## Ranking
