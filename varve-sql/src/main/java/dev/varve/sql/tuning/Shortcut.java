@@ -106,6 +106,8 @@ public enum Shortcut {
   KEPT_COLUMNS,
   /// An update copies the stored fields that nothing reads, without decoding them.
   PATCHED_ROWS,
+  /// The validation of a foreign key looks up each parent once.
+  KNOWN_PARENTS,
   /// A long value is not read if the plan only tests it for null.
   NULL_TESTS,
   /// A plan that reads few rows runs row by row, and its writer reuses the row of a lookup.

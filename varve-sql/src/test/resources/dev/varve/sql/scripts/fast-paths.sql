@@ -258,3 +258,14 @@ INSERT INTO page VALUES (1, 0, repeat('x', 3000), to_jsonb(repeat('y', 3000))), 
 UPDATE page SET views = views + 1 WHERE body IS NOT NULL => ok 1
 SELECT views, body IS NULL, doc IS NULL FROM page ORDER BY id => 1|f|f; 0|t|t
 SELECT count(body), count(doc), max(length(body)) FROM page => 1|1|3000
+
+## Constraints that are added to a table with rows
+CREATE TABLE maker (code text PRIMARY KEY) => ok
+CREATE TABLE made (note text, n int, maker text) => ok
+INSERT INTO maker VALUES ('a'), ('b') => ok 2
+INSERT INTO made VALUES ('x', 1, 'a'), ('y', 2, 'a'), (NULL, 3, NULL), ('z', 4, 'c'), ('z', 5, 'c') => ok 5
+ALTER TABLE made ADD FOREIGN KEY (maker) REFERENCES maker => error 23503
+ALTER TABLE made ADD CHECK (n < 5 OR maker = 'a') => error 23514
+ALTER TABLE made ADD CHECK (false) => error 23514
+INSERT INTO maker VALUES ('c') => ok 1
+ALTER TABLE made ADD FOREIGN KEY (maker) REFERENCES maker, ADD CHECK (n < 5 OR maker = 'c') => ok

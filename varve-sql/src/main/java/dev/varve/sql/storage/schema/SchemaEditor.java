@@ -43,6 +43,7 @@ import dev.varve.sql.storage.row.Bands;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.SeriesKey;
 import dev.varve.sql.storage.transfer.BandConversion;
+import dev.varve.sql.storage.write.Orphans;
 import dev.varve.sql.storage.write.ParentKeys;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.LockMode;
@@ -55,6 +56,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The storage operations of a schema change. It locks the entries and names that it changes.
@@ -551,6 +553,7 @@ public final class SchemaEditor {
         transaction.store().compiler(schema()).compile(check.sql(), table.columns());
     forEach(
         table,
+        IntStream.of(table.allColumns()).filter(condition::reads).toArray(),
         (_, row) -> {
           if (condition.evaluate(context, row) instanceof Boolean holds && !holds) {
             throw new Violations(context, table).existingRow(check);
@@ -589,12 +592,13 @@ public final class SchemaEditor {
   public void requireUnreferenced(Table partition, Table child, ForeignKey key) {
     Set<Integer> tree = new HashSet<>();
     schema().catalog().partitions().tree(partition).forEach(each -> tree.add(lock(each).id()));
+    Orphans orphans = new Orphans(context, child, key, 0);
     forEach(
         child,
         (_, row) -> {
           if (!Keys.hasNull(row, key.columns())
               && tree.contains(ParentKeys.routed(schema(), child, key, row).parentId())
-              && !ParentKeys.isOrphan(context, child, key, row)) {
+              && !orphans.test(row)) {
             throw new Violations(context, child).stillReferenced(key, row);
           }
         });
@@ -603,13 +607,17 @@ public final class SchemaEditor {
   /// Like [#validate(Table, ForeignKey)], for a key that the writers of both tables enforce.
   public void findOrphans(Table table, ForeignKey key) {
     repeat(RowOperation.VALIDATE_FOREIGN_KEY, table, out -> out.bytes(TableCodec.encode(key)));
+    long budget = transaction.store().storage.store().options().memory().bytes();
+    Orphans orphans = new Orphans(context, table, key, budget / 128);
     forEach(
         table,
+        key.columns().stream().distinct().mapToInt(i -> i).toArray(),
         (_, row) -> {
-          if (ParentKeys.isOrphan(context, table, key, row)) {
+          if (orphans.test(row)) {
             throw new Violations(context, table).noParent(key, row);
           }
         });
+    context.charge(-orphans.charged());
   }
 
   /// Passes the key and the values of each row of a table, on whichever shard it is.
@@ -622,14 +630,24 @@ public final class SchemaEditor {
   }
 
   private void forEach(Table table, BiConsumer<byte[], Object[]> action) {
+    forEach(table, table.allColumns(), action);
+  }
+
+  /// Passes each row's key, and its values with nulls in place of the other columns.
+  private void forEach(Table table, int[] columns, BiConsumer<byte[], Object[]> action) {
     excludeWriters();
     context.advance();
     Task task = new Task("ALTER TABLE", table.id(), 0, "processing rows", context.rowCount(table));
     transaction.session().activity().task(task);
     transaction.nesting().beginScan(table);
-    try (RowCursor cursor = context.reads().scan(table, table.allColumns()).withReferences()) {
+    Object[] values = new Object[columns.length];
+    try (RowCursor cursor = context.reads().scan(table, columns).withReferences()) {
       while (cursor.next()) {
-        Object[] row = cursor.row();
+        cursor.read(values, 0);
+        Object[] row = new Object[table.columns().size()];
+        for (int i = 0; i < columns.length; i++) {
+          row[columns[i]] = values[i];
+        }
         context.pieces().stream(table, row);
         action.accept(cursor.key(), row);
         task.advance();

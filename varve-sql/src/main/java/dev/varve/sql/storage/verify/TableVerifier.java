@@ -2,7 +2,6 @@ package dev.varve.sql.storage.verify;
 
 import dev.varve.kv.CorruptionException;
 import dev.varve.kv.KeyRange;
-import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
@@ -15,7 +14,7 @@ import dev.varve.sql.storage.row.Entries;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.storage.row.PieceReference;
 import dev.varve.sql.storage.row.RowCodec;
-import dev.varve.sql.storage.write.ParentKeys;
+import dev.varve.sql.storage.write.Orphans;
 import dev.varve.sql.type.Names;
 import dev.varve.sql.type.SqlException;
 import java.util.ArrayList;
@@ -131,6 +130,17 @@ public final class TableVerifier {
         table.finishedIndexes().stream().flatMap(index -> checkable(table, index)).toList();
     indexesChecked += indexes.size();
     long[] expected = new long[indexes.size()];
+    List<Orphans> references =
+        table.foreignKeys().stream()
+            .filter(key ->
+                key.validity() == Validity.VALID
+                    && !context
+                        .schema()
+                        .table(key.parentId())
+                        .index(key.parentIndexId())
+                        .isOutdated())
+            .map(key -> new Orphans(context, table, key, 0))
+            .toList();
     try (RowCursor cursor = context.reads().scan(table, table.allColumns())) {
       for (; cursor.next(); rows++) {
         Object[] row = cursor.row();
@@ -140,11 +150,9 @@ public final class TableVerifier {
             report(table, indexes.get(i).index.name(), "rows with a duplicate key", 1);
           }
         }
-        for (ForeignKey key : table.foreignKeys()) {
-          if (key.validity() == Validity.VALID
-              && !context.schema().table(key.parentId()).index(key.parentIndexId()).isOutdated()
-              && ParentKeys.isOrphan(context, table, key, row)) {
-            report(table, key.name(), "rows without a parent", 1);
+        for (Orphans orphans : references) {
+          if (orphans.test(row)) {
+            report(table, orphans.key.name(), "rows without a parent", 1);
           }
         }
       }

@@ -6,9 +6,7 @@ import dev.varve.sql.catalog.ForeignKey;
 import dev.varve.sql.catalog.Index;
 import dev.varve.sql.catalog.Partitions;
 import dev.varve.sql.catalog.Schema;
-import dev.varve.sql.catalog.Space;
 import dev.varve.sql.catalog.Table;
-import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.row.Keys;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.SqlType;
@@ -65,17 +63,6 @@ public final class ParentKeys {
             || to.kind() == SqlType.Kind.POINT
             || to.isSame(GeometryType.GEOMETRY)
             || (to.isFloat() && !from.isFloat()));
-  }
-
-  /// Returns whether a row violates a foreign key in the statement's snapshot.
-  public static boolean isOrphan(
-      StatementContext context, Table child, ForeignKey key, @Nullable Object[] row) {
-    if (Keys.hasNull(row, key.columns())) {
-      return mixesNulls(key, row);
-    }
-    ForeignKey routed = routed(context.schema(), child, key, row);
-    Space space = context.schema().table(routed.parentId()).index(routed.parentIndexId()).space();
-    return context.read(space, parentKey(context.schema(), child, routed, row)) == null;
   }
 
   /// Returns a foreign key that refers to the partition which would hold a row's parent. Without
