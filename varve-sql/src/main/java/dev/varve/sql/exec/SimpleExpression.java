@@ -101,14 +101,15 @@ public final class SimpleExpression {
       Environment environment = new Environment();
       instance =
           new Instance(
-              environment, new OperatorBuilder(environment, null).constants(List.of(value))[0]);
+              environment,
+              new OperatorBuilder(environment, null).compiler(List.of()).compileForOneRow(value));
     }
     instance.environment.start(context, variables);
     try {
       return instance.evaluator.value();
     } finally {
       instance.environment.finish();
-      idle = instance.environment.isSmall() ? instance : null;
+      idle = instance;
       context.releaseCharges();
     }
   }

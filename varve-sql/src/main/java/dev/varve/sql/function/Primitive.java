@@ -5,7 +5,6 @@ import dev.varve.sql.type.Jsonb;
 import dev.varve.sql.type.RowType;
 import dev.varve.sql.type.RowValue;
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// The bodies of operations that have syntax instead of a name. They depend on nothing but their
@@ -28,9 +27,7 @@ public enum Primitive implements ScalarFunction.Body {
       case ARRAY -> ArrayValue.of(a.resultType().element(), a.values());
       case STACK -> ArrayAccess.stack(a.resultType(), Arrays.asList(a.values()));
       case ROW -> new RowValue((RowType) a.resultType().definition(), a.values());
-      case ELEMENT ->
-          ArrayAccess.element(
-              a.array(0), IntStream.range(1, a.count()).map(i -> (int) a.integer(i)).toArray());
+      case ELEMENT -> ArrayAccess.element(a.array(0), ArrayAccess.subscripts(a, a.count()));
       case NOT_JSON_NULL -> a.get(0).equals(Jsonb.NULL) ? null : a.get(0);
       case PADDED -> a.get(0).toString();
     };

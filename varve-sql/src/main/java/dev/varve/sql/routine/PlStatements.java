@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.varve.sql.catalog.Routine;
 import dev.varve.sql.function.Variables;
 import dev.varve.sql.plan.ProcedureCall;
+import dev.varve.sql.plan.ResultColumn;
 import dev.varve.sql.syntax.Expr;
 import dev.varve.sql.syntax.Name;
 import dev.varve.sql.syntax.Parser;
@@ -35,6 +36,11 @@ final class PlStatements {
 
   /// The text of the last statement, for the context of an error.
   private String text = "";
+
+  /// The columns of the cursor that was read last, and the type of its rows.
+  private record Fetched(List<ResultColumn> columns, RowType type) {}
+
+  private @Nullable Fetched fetched;
 
   PlStatements(Frame frame) {
     this.frame = frame;
@@ -251,19 +257,18 @@ final class PlStatements {
             columns, wanted, "structure of query does not match function result type");
       }
       rowCount =
-          read(
-              () -> {
-                long count = 0;
-                for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
-                  set.add(
-                      result.definition() instanceof RowType
-                          ? Conversions.convert(
-                              on.context, new RowValue(columns, row), columns.type(), result)
-                          : Conversions.convert(
-                              on.context, row[0], columns.fields().getFirst().type(), result));
-                }
-                return count;
-              });
+          read(() -> {
+            long count = 0;
+            for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
+              set.add(
+                  result.definition() instanceof RowType
+                      ? Conversions.convert(
+                          on.context, new RowValue(columns, row), columns.type(), result)
+                      : Conversions.convert(
+                          on.context, row[0], columns.fields().getFirst().type(), result));
+            }
+            return count;
+          });
     }
     frame.found(rowCount > 0);
   }
@@ -309,10 +314,18 @@ final class PlStatements {
     if (!fetch.into().isEmpty()) {
       frame.assign(
           fetch.into(),
-          Rows.typeOf(output.columns()),
+          typeOfFetched(output.columns()),
           output.rows().isEmpty() ? null : output.rows().getFirst());
     }
     rowCount = output.count();
     frame.found(rowCount > 0);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal columns can differ in the names of their fields.
+  private RowType typeOfFetched(List<ResultColumn> columns) {
+    if (fetched == null || fetched.columns != columns) {
+      fetched = new Fetched(columns, Rows.typeOf(columns));
+    }
+    return fetched.type;
   }
 }

@@ -38,6 +38,9 @@ public final class Compiler {
   /// Whether the evaluators are used once, so that the environment must not keep them.
   private boolean disposable;
 
+  /// Whether each run evaluates one row, so that remembering a part's value gains nothing.
+  private boolean oneRow;
+
   /// Counts the volatile calls and the subqueries compiled so far.
   private int impureParts;
 
@@ -67,6 +70,12 @@ public final class Compiler {
   public @Nullable Object[] evaluate(List<Scalar> scalars) {
     disposable = true;
     return Evaluator.values(compileAll(scalars));
+  }
+
+  /// Compiles an expression that each run evaluates once. It keeps no value between runs.
+  public Evaluator compileForOneRow(Scalar scalar) {
+    oneRow = true;
+    return compile(scalar);
   }
 
   public Evaluator[] compileAll(List<? extends Scalar> scalars) {
@@ -160,7 +169,7 @@ public final class Compiler {
     boolean computed =
         outerParts == outerBefore && !scalar.args().isEmpty() && evaluator.column() < 0;
     if (varying == 0) {
-      evaluator = computed ? describe(once(evaluator), scalar, true) : evaluator;
+      evaluator = computed && !oneRow ? describe(once(evaluator), scalar, true) : evaluator;
       fixed = fixed != null ? fixed : new IdentityHashMap<>(4);
       fixed.put(scalar, evaluator);
     } else if (computed
@@ -424,12 +433,11 @@ public final class Compiler {
     boolean hashable =
         in.args().stream()
             .skip(1)
-            .allMatch(
-                v ->
-                    (v.type().isSame(type) || (v.type().isInteger() && type.isInteger()))
-                        && Scalars.columns(List.of(v)).isEmpty()
-                        && !Scalars.isVolatile(v)
-                        && !environment.orders(Effect.of(v)));
+            .allMatch(v ->
+                (v.type().isSame(type) || (v.type().isInteger() && type.isInteger()))
+                    && Scalars.columns(List.of(v)).isEmpty()
+                    && !Scalars.isVolatile(v)
+                    && !environment.orders(Effect.of(v)));
     if (!hashable) {
       return apply(Op.IN, SqlType.BOOLEAN, args);
     }

@@ -43,6 +43,10 @@ public final class Environment {
   private final boolean changes;
   private @Nullable FunctionContext context;
   private long bytesSeen;
+
+  /// The number of the current run.
+  int run;
+
   private Supplier<Set<Var>> nullTests = Set::of;
   private volatile @Nullable Set<Var> onlyTested;
 
@@ -118,6 +122,7 @@ public final class Environment {
     context = running;
     parameters = values;
     bytesSeen = 0;
+    run++;
   }
 
   /// Ends a run, dropping cached values and releasing memory and files.

@@ -60,6 +60,7 @@ public abstract class Evaluator {
   private @Nullable Boolean portable;
   private @Nullable ColumnVector result;
   private long held;
+  private int heldRun;
   private boolean many;
 
   protected Evaluator(SqlType type) {
@@ -236,10 +237,16 @@ public abstract class Evaluator {
     return many;
   }
 
-  /// Charges the most that this evaluator's results have taken at one time. An instance that has
-  /// charged any is not run again.
+  /// Charges the most that this evaluator's results have taken at one time in the current run.
   protected final void hold(long bytes) {
-    if (bytes >= held + LARGE_BYTES && owner != null) {
+    if (bytes < LARGE_BYTES || owner == null) {
+      return;
+    }
+    if (heldRun != owner.run) {
+      heldRun = owner.run;
+      held = 0;
+    }
+    if (bytes >= held + LARGE_BYTES) {
       owner.charge(bytes - held);
       held = bytes;
     }

@@ -21,9 +21,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
 import dev.varve.sql.type.hstore.HstoreType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Binds subscripts, slices and field names after a value, for reading and for assignment.
@@ -147,13 +145,16 @@ record Paths(Binder binder, Scope scope) {
 
   private static @Nullable Object replace(Arguments a, boolean slice) {
     int last = a.count() - 1;
-    if (Arrays.asList(a.values()).subList(1, last).contains(null)) {
-      throw new SqlException(
-          SqlState.NULL_VALUE_NOT_ALLOWED, "a subscript in an assignment must not be null");
+    for (int i = 1; i < last; i++) {
+      if (a.values()[i] == null) {
+        throw new SqlException(
+            SqlState.NULL_VALUE_NOT_ALLOWED, "a subscript in an assignment must not be null");
+      }
     }
     ArrayValue array = a.values()[0] == null ? ArrayAccess.empty(a.resultType()) : a.array(0);
     if (!slice) {
-      return ArrayAccess.withElement(array, subscripts(a, last), a.values()[last], a.context());
+      return ArrayAccess.withElement(
+          array, ArrayAccess.subscripts(a, last), a.values()[last], a.context());
     }
     return a.values()[last] == null
         ? array
@@ -237,10 +238,6 @@ record Paths(Binder binder, Scope scope) {
       }
     }
     return bounds;
-  }
-
-  private static int[] subscripts(Arguments a, int end) {
-    return IntStream.range(1, end).map(i -> (int) a.integer(i)).toArray();
   }
 
   /// Returns the lower (0) or upper (1) bounds among the arguments before `end`.
