@@ -15,13 +15,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +36,7 @@ final class ArrayFunctions {
     table.add("array_prepend ||(anyelement, anyarray) anyarray", a -> insert(a, 1), ACCEPTS_NULL);
     table.add("@>(anyarray, anyarray) boolean", a -> containsAll(a.array(0), a.array(1)));
     table.add("<@(anyarray, anyarray) boolean", a -> containsAll(a.array(1), a.array(0)));
-    table.add(
-        "&&(anyarray, anyarray) boolean",
-        a -> keys(a.array(0)).anyMatch(keySet(a.array(1))::contains));
+    table.add("&&(anyarray, anyarray) boolean", a -> hasAny(a.array(0), keySet(a.array(1)), true));
     table.add("cardinality(anyarray) integer", a -> (long) a.array(0).size());
     table.add(
         "array_ndims(anyarray) integer",
@@ -180,22 +177,33 @@ final class ArrayFunctions {
         model.type(), new int[] {elements.size()}, new int[] {lower}, elements.toArray());
   }
 
-  private static Stream<Object> keys(ArrayValue array) {
-    return array.elements().stream()
-        .filter(Objects::nonNull)
-        .map(
-            element -> {
-              WorkMeter.spend(WorkMeter.ITEM + WorkMeter.steps(element));
-              return Values.hashKey(element);
-            });
+  private static Object key(Object element) {
+    WorkMeter.spend(WorkMeter.ITEM + WorkMeter.steps(element));
+    return Values.hashKey(element);
+  }
+
+  /// Returns whether an element that is not null is among some keys, or is not.
+  private static boolean hasAny(ArrayValue array, Set<Object> keys, boolean among) {
+    for (Object element : array.elements()) {
+      if (element != null && keys.contains(key(element)) == among) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Set<Object> keySet(ArrayValue array) {
-    return keys(array).collect(Collectors.toSet());
+    Set<Object> keys = HashSet.newHashSet(array.size());
+    for (Object element : array.elements()) {
+      if (element != null) {
+        keys.add(key(element));
+      }
+    }
+    return keys;
   }
 
   private static boolean containsAll(ArrayValue whole, ArrayValue part) {
-    return !part.elements().contains(null) && keys(part).allMatch(keySet(whole)::contains);
+    return !part.elements().contains(null) && !hasAny(part, keySet(whole), false);
   }
 
   private static @Nullable Object measure(

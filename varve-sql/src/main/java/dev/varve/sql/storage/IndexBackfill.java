@@ -15,10 +15,13 @@ import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.txn.InsertScan;
 import dev.varve.sql.txn.SortedInserts;
 import dev.varve.sql.txn.WriteSet;
+import dev.varve.sql.type.ByteStrings;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +38,8 @@ public final class IndexBackfill implements AutoCloseable {
 
   /// A chunk without row locks has up to this many times the entries.
   private static final int LOCKED_CHUNK_FACTOR = 32;
+
+  private static final int PACKED_ENTRIES = 128;
 
   private record Item(byte[] key, byte[] rowKey) {}
 
@@ -181,21 +186,38 @@ public final class IndexBackfill implements AutoCloseable {
   }
 
   private void writeLockedChunk(StatementContext context, TableRows rows, Index current) {
-    WriteSet entries = rows.writes(current);
     context.transaction.expectWrites(context.rowCount(rows.table));
     long bytes = Math.min(LOCKED_CHUNK_BYTES, budget / (store.staged.mayAdoptRuns() ? 24 : 96));
+    List<Item> batch = new ArrayList<>();
     for (int i = 0;
         next != null
             && bytes > 0
             && !store.tuning.reaches(Threshold.BACKFILL_ENTRIES, i / LOCKED_CHUNK_FACTOR);
         i++) {
-      Item entry = next;
-      if (!rows.pack(context, entries, entry.key(), entry.rowKey(), current.unique())) {
-        write(context, rows, current, entry);
-      }
-      bytes -= entry.key().length + entry.rowKey().length;
+      batch.add(next);
+      bytes -= next.key().length + next.rowKey().length;
       advance();
+      if (batch.size() == PACKED_ENTRIES) {
+        pack(context, rows, current, batch);
+      }
     }
+    pack(context, rows, current, batch);
+  }
+
+  /// Empties a batch into the transaction's sink. An entry that the sink rejects gets a row lock.
+  private void pack(StatementContext context, TableRows rows, Index current, List<Item> batch) {
+    WriteSet entries = rows.writes(current);
+    ByteStrings keys = ByteStrings.of(batch, Item::key);
+    if (!batch.isEmpty()
+        && !rows.pack(
+            context, entries, keys, ByteStrings.of(batch, Item::rowKey), current.unique())) {
+      for (Item entry : batch) {
+        if (!rows.pack(context, entries, entry.key(), entry.rowKey(), current.unique())) {
+          write(context, rows, current, entry);
+        }
+      }
+    }
+    batch.clear();
   }
 
   private void writeChunk(StatementContext context, TableRows rows, Index current) {

@@ -7,10 +7,8 @@ import dev.varve.sql.type.DataType;
 import dev.varve.sql.type.SqlType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `array_ops`: each element that is not null is a term. An empty array has the empty term.
@@ -50,19 +48,18 @@ record ArrayTerms(String className) implements TermClass {
     if (array.size() == 0) {
       out.accept(EMPTY);
     }
-    elements(array).forEach(out);
+    elements(array, out);
   }
 
-  private static Stream<byte[]> elements(ArrayValue array) {
+  private static void elements(ArrayValue array, Consumer<byte[]> out) {
     DataType type = array.type().element().definition();
-    return array.elements().stream()
-        .filter(Objects::nonNull)
-        .map(
-            element -> {
-              KeyWriter key = new KeyWriter();
-              type.writeKey(key, element);
-              return key.toByteArray();
-            });
+    KeyWriter key = new KeyWriter();
+    for (Object element : array.elements()) {
+      if (element != null) {
+        type.writeKey(key.clear(), element);
+        out.accept(key.toByteArray());
+      }
+    }
   }
 
   /// Elements of the two types must have the same key encoding.
@@ -81,7 +78,7 @@ record ArrayTerms(String className) implements TermClass {
   @Override
   public TermQuery query(String operator, Object operand, FunctionContext context) {
     List<TermQuery> terms = new ArrayList<>();
-    elements((ArrayValue) operand).forEach(term -> terms.add(new TermQuery.Term(term)));
+    elements((ArrayValue) operand, term -> terms.add(new TermQuery.Term(term)));
     if (operator.equals("<@") || (operator.equals("=") && ((ArrayValue) operand).size() == 0)) {
       terms.add(new TermQuery.Term(EMPTY));
     }

@@ -202,6 +202,9 @@ final class PackedWrites {
     if (length >= Long.BYTES) {
       return (long) LONG.get(source, from);
     }
+    if (length > 0 && from + Long.BYTES <= source.length) {
+      return (long) LONG.get(source, from) & ~(-1L >>> (Byte.SIZE * length));
+    }
     long word = 0;
     for (int i = 0; i < length; i++) {
       word |= (source[from + i] & 0xffL) << (56 - 8 * i);

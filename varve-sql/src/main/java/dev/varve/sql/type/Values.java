@@ -115,6 +115,12 @@ public final class Values {
       WorkMeter.spendIfLarge(Math.min(x.length(), y.length()));
       return compareText(x, y);
     }
+    if (a instanceof LocalDateTime x && b instanceof LocalDateTime y) {
+      return x.compareTo(y);
+    }
+    if (a instanceof Instant x && b instanceof Instant y) {
+      return x.compareTo(y);
+    }
     WorkMeter.spendOn(a);
     WorkMeter.spendOn(b);
     if (a instanceof Number x && b instanceof Number y) {

@@ -18,6 +18,7 @@ import dev.varve.sql.type.range.RangeType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
@@ -31,6 +32,8 @@ public final class RangeFunctions {
   private static final String MULTIRANGE = "multirange constructor";
 
   private static final Map<String, List<ScalarFunction>> TEMPLATES = templates();
+
+  private static final Set<String> BRACKETS = Set.of("[)", "[]", "(]", "()");
 
   private RangeFunctions() {}
 
@@ -56,14 +59,13 @@ public final class RangeFunctions {
                     ? type.multirange().type()
                     : each == PseudoType.ANY_ELEMENT ? type.element() : each;
     return TEMPLATES.getOrDefault(name, List.of()).stream()
-        .map(
-            f ->
-                new ScalarFunction(
-                    actual.apply(f.result()),
-                    f.parameters().stream().map(actual).toList(),
-                    f.required(),
-                    f.traits(),
-                    f.body()))
+        .map(f ->
+            new ScalarFunction(
+                actual.apply(f.result()),
+                f.parameters().stream().map(actual).toList(),
+                f.required(),
+                f.traits(),
+                f.body()))
         .toList();
   }
 
@@ -154,7 +156,7 @@ public final class RangeFunctions {
   private static Range create(Arguments a) {
     RangeType type = (RangeType) a.resultType().definition();
     Object brackets = a.count() > 2 ? a.values()[2] : "[)";
-    if (!(brackets instanceof String text && text.matches("[\\[(][\\])]"))) {
+    if (!(brackets instanceof String text && BRACKETS.contains(text))) {
       throw new SqlException(
           brackets == null ? SqlState.DATA_EXCEPTION : SqlState.SYNTAX_ERROR,
           "the bounds of a range must be '[)', '[]', '(]' or '()'");

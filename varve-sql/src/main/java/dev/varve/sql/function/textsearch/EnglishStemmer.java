@@ -41,11 +41,41 @@ final class EnglishStemmer {
           """);
   private static final Map<String, String> ADJECTIVES =
       pairs("tional=tion ational=ate alize=al icate=ic iciti=ic ical=ic ful= ness= ative=");
-  private static final List<String> RESIDUES =
-      List.of(
-          "al ance ence er ic able ible ant ement ment ent ism ate iti ous ive ize ion".split(" "));
-  private static final List<String> PLURALS = List.of("sses", "ied", "ies", "us", "ss", "s");
-  private static final List<String> TENSES = List.of("eed", "eedly", "ed", "edly", "ing", "ingly");
+  private static final Suffixes DERIVED = new Suffixes(DERIVATIONS.keySet());
+  private static final Suffixes ADJECTIVAL = new Suffixes(ADJECTIVES.keySet());
+  private static final Suffixes RESIDUES =
+      Suffixes.of("al ance ence er ic able ible ant ement ment ent ism ate iti ous ive ize ion");
+  private static final Suffixes POSSESSIVES = Suffixes.of("' 's 's'");
+  private static final Suffixes PLURALS = Suffixes.of("sses ied ies us ss s");
+  private static final Suffixes TENSES = Suffixes.of("eed eedly ed edly ing ingly");
+
+  /// ASCII suffixes by their last letters, so that a word is compared with few.
+  private static final class Suffixes {
+    private final String[][] byLastLetter = new String[128][0];
+
+    Suffixes(Collection<String> all) {
+      for (String suffix : all) {
+        char last = suffix.charAt(suffix.length() - 1);
+        byLastLetter[last] = Arrays.copyOf(byLastLetter[last], byLastLetter[last].length + 1);
+        byLastLetter[last][byLastLetter[last].length - 1] = suffix;
+      }
+    }
+
+    static Suffixes of(String list) {
+      return new Suffixes(List.of(list.split(" ", -1)));
+    }
+
+    /// Returns the longest one that a word has, or the empty string.
+    String longest(String word) {
+      String best = "";
+      if (!word.isEmpty() && word.charAt(word.length() - 1) < byLastLetter.length) {
+        for (String suffix : byLastLetter[word.charAt(word.length() - 1)]) {
+          best = suffix.length() > best.length() && word.endsWith(suffix) ? suffix : best;
+        }
+      }
+      return best;
+    }
+  }
 
   /// A `y` that acts as a consonant is in upper case.
   private String word;
@@ -84,7 +114,7 @@ final class EnglishStemmer {
   }
 
   private static boolean isVowel(char c) {
-    return "aeiouy".indexOf(c) >= 0;
+    return c == 'a' || c == 'e' || c == 'i' || c == 'o' || c == 'u' || c == 'y';
   }
 
   private static int afterSyllable(String word, int from) {
@@ -97,7 +127,7 @@ final class EnglishStemmer {
   }
 
   private String run() {
-    replace(longest(List.of("'", "'s", "'s'")), "");
+    replace(POSSESSIVES.longest(word), "");
     removePlural();
     if (!UNINFLECTED.contains(word)) {
       removeTense();
@@ -115,7 +145,7 @@ final class EnglishStemmer {
   }
 
   private void removePlural() {
-    String suffix = longest(PLURALS);
+    String suffix = PLURALS.longest(word);
     if (suffix.equals("sses")) {
       replace(suffix, "ss");
     } else if (suffix.startsWith("ie")) {
@@ -126,7 +156,7 @@ final class EnglishStemmer {
   }
 
   private void removeTense() {
-    String suffix = longest(TENSES);
+    String suffix = TENSES.longest(word);
     if (suffix.startsWith("eed")) {
       replace(suffix, within(suffix, region1) ? "ee" : suffix);
     } else if (!suffix.isEmpty() && hasVowel(word.length() - suffix.length())) {
@@ -149,28 +179,20 @@ final class EnglishStemmer {
   }
 
   private void removeDerivations() {
-    String suffix = longest(DERIVATIONS.keySet());
+    String suffix = DERIVED.longest(word);
     if (within(suffix, region1)
         && (!suffix.equals("ogi") || follows(suffix, "l"))
         && (!suffix.equals("li") || follows(suffix, "cdeghkmnrt"))) {
       replace(suffix, DERIVATIONS.getOrDefault(suffix, ""));
     }
-    suffix = longest(ADJECTIVES.keySet());
+    suffix = ADJECTIVAL.longest(word);
     if (within(suffix, suffix.equals("ative") ? region2 : region1)) {
       replace(suffix, ADJECTIVES.getOrDefault(suffix, ""));
     }
-    suffix = longest(RESIDUES);
+    suffix = RESIDUES.longest(word);
     if (within(suffix, region2) && (!suffix.equals("ion") || follows(suffix, "st"))) {
       replace(suffix, "");
     }
-  }
-
-  private String longest(Collection<String> suffixes) {
-    String best = "";
-    for (String suffix : suffixes) {
-      best = suffix.length() > best.length() && word.endsWith(suffix) ? suffix : best;
-    }
-    return best;
   }
 
   private void replace(String suffix, String replacement) {
@@ -189,7 +211,12 @@ final class EnglishStemmer {
   }
 
   private boolean hasVowel(int end) {
-    return end > 0 && word.chars().limit(end).anyMatch(c -> isVowel((char) c));
+    for (int i = 0; i < end; i++) {
+      if (isVowel(word.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isShortSyllable(int end) {

@@ -71,7 +71,8 @@ public final class Wkt {
   private Shape tagged(int depth) {
     var _ = Shape.checkDepth(depth);
     String word = word();
-    String name = word.replaceFirst("(ZM|Z|M)$", "");
+    int axes = word.endsWith("ZM") ? 2 : word.endsWith("Z") || word.endsWith("M") ? 1 : 0;
+    String name = word.substring(0, word.length() - axes);
     ShapeKind kind = ShapeKind.named(name);
     if (kind == null) {
       at -= word.length();

@@ -75,7 +75,11 @@ public final class MultirangeType extends DataType {
 
   @Override
   public long size(Object value) {
-    return 64 + ranges(value).stream().mapToLong(range::size).sum();
+    long size = 64;
+    for (Range each : ranges(value)) {
+      size += range.size(each);
+    }
+    return size;
   }
 
   @Override

@@ -142,7 +142,10 @@ public final class RangeType extends DataType {
 
   @Override
   public long size(Object value) {
-    return 48 + limits((Range) value).stream().mapToLong(Values::memoryBytes).sum();
+    Range range = (Range) value;
+    return range.isEmpty()
+        ? 48
+        : 48 + Values.memoryBytes(range.from().value()) + Values.memoryBytes(range.to().value());
   }
 
   private static List<Object> limits(Range range) {
