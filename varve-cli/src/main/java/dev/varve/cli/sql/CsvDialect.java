@@ -9,7 +9,6 @@ import dev.varve.cli.input.TotalLabel;
 /// mark text that would read as NULL, a number, a date or a total. Other programs quote every
 /// string, or every field.
 final class CsvDialect {
-  private static final int UUID_LENGTH = 36;
 
   private final CsvLayout layout;
   private boolean hasUnquoted;
@@ -22,7 +21,22 @@ final class CsvDialect {
 
   /// Returns whether any reader needs this field in quotes, to find its ends and the delimiter.
   static boolean needsQuotes(String field) {
-    return isPadded(field) || field.chars().anyMatch(c -> c < ' ' || ",;|\"".indexOf(c) >= 0);
+    for (int i = 0; i < field.length(); i++) {
+      char c = field.charAt(i);
+      if (c < ' ' || c == ',' || c == ';' || c == '|' || c == '"') {
+        return true;
+      }
+    }
+    return isPadded(field);
+  }
+
+  private static boolean hasDigit(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      if (Character.isDigit(text.charAt(i))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isPadded(String field) {
@@ -40,8 +54,8 @@ final class CsvDialect {
       return true;
     }
     if (text.length() > "false".length()
-        && text.length() != UUID_LENGTH
-        && text.chars().noneMatch(Character::isDigit)) {
+        && text.length() != Notation.UUID_LENGTH
+        && !hasDigit(text)) {
       return false;
     }
     return Notation.isTyped(text);
@@ -49,7 +63,7 @@ final class CsvDialect {
 
   /// Returns whether a row with this text might be taken for a total without quotes.
   static boolean isLabel(String text) {
-    return TotalLabel.of(text) == TotalLabel.TOTAL;
+    return !hasDigit(text) && TotalLabel.of(text) == TotalLabel.TOTAL;
   }
 
   void observe(String heading, String text, Kind kind) {

@@ -5,6 +5,8 @@ import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
+import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.time.Month;
 import java.util.List;
 import java.util.Locale;
@@ -12,7 +14,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A way of writing typed values in a file.
@@ -36,6 +37,8 @@ public enum Notation {
   private static final String CLOCK =
       "(?:[ T](?<hour>\\d\\d?)(?<rest>:\\d\\d(?::\\d\\d(?:\\.\\d{1,6}0{0,3})?)?)"
           + " ?(?:(?<half>[AP]M)|(?<zone>Z|UTC|[+-]\\d\\d(?::?\\d\\d)?))?)?";
+  static final int UUID_LENGTH = 36;
+
   private static final int LENGTH_MAX = 200;
   private static final Pattern SHORT_DATE =
       Pattern.compile("\\d\\d?[-/.]\\d\\d?[-/.]\\d\\d(?!\\d)");
@@ -70,7 +73,7 @@ public enum Notation {
 
   /// Returns whether the text starts with a numeric date whose year has two digits.
   static boolean hasShortYear(String text) {
-    return SHORT_DATE.matcher(text).lookingAt();
+    return digitsAt(text, 0) <= 2 && SHORT_DATE.matcher(text).lookingAt();
   }
 
   /// Returns whether the text starts with a date in any notation whose year has two digits.
@@ -85,20 +88,124 @@ public enum Notation {
 
   /// Returns whether any notation reads this text.
   static boolean isTyped(String text) {
-    return Stream.of(values())
-        .anyMatch(notation -> notation.parse(text, TwoDigitYears.USUAL_FIRST) != null);
+    for (Notation notation : values()) {
+      if (notation.parse(text, TwoDigitYears.USUAL_FIRST) != null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns whether the text starts with a date such as `2026-01-31`.
+  static boolean startsWithIsoDate(String text) {
+    return startsWith(text, "0000-00-00");
+  }
+
+  /// In `shape`, a zero stands for any digit.
+  private static boolean startsWith(String text, String shape) {
+    for (int i = 0; i < shape.length(); i++) {
+      if (i == text.length()
+          || (shape.charAt(i) == '0'
+              ? !isDigit(text.charAt(i))
+              : shape.charAt(i) != text.charAt(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean isDigit(char c) {
+    return c >= '0' && c <= '9';
+  }
+
+  /// Returns the number of consecutive digits from a position on.
+  private static int digitsAt(String text, int from) {
+    int end = from;
+    while (end < text.length() && isDigit(text.charAt(end))) {
+      end++;
+    }
+    return end - from;
   }
 
   /// Returns the value, or null if the text is not in this notation.
   ///
   /// @param firstYear the earliest year that two digits can mean
-  @Nullable Object parse(String typed, int firstYear) {
-    if (typed.length() > LENGTH_MAX) {
+  @Nullable Object parse(String text, int firstYear) {
+    if (text.isEmpty() || text.length() > LENGTH_MAX || !mayMatch(text)) {
       return null;
     }
-    if (isNumber() && isPlainInteger(typed)) {
-      return Long.valueOf(typed);
+    Object usual = isNumber() ? plainNumber(text) : this == YMD ? isoTime(text) : null;
+    return usual != null ? usual : parseByPattern(text, firstYear);
+  }
+
+  /// Rules out most texts of other notations without the pattern.
+  private boolean mayMatch(String text) {
+    int digits = digitsAt(text, 0);
+    return switch (this) {
+      case BOOLEAN -> digits == 0 && text.length() <= "false".length();
+      case POINT, COMMA ->
+          digits == 0 ? !Character.isLetter(text.charAt(0)) : mayFollowDigits(text, digits);
+      case YMD -> true;
+      case DMY, MDY, SHORT_YMD, TIME -> digits == 1 || digits == 2;
+      case UUID -> text.length() == UUID_LENGTH;
+    };
+  }
+
+  /// After the first digits, the only letter is an exponent's, and the other notation's decimal
+  /// separator must start a group.
+  private boolean mayFollowDigits(String text, int at) {
+    char next = at < text.length() ? text.charAt(at) : ' ';
+    return next == (this == POINT ? ',' : '.')
+        ? digitsAt(text, at + 1) <= 3
+        : next == 'e' || next == 'E' || !Character.isLetter(next);
+  }
+
+  /// Reads a number of up to 18 digits without groups or an exponent, and otherwise returns null.
+  private @Nullable Object plainNumber(String text) {
+    int start = text.charAt(0) == '-' ? 1 : 0;
+    int whole = digitsAt(text, start);
+    int end = start + whole;
+    int scale =
+        end < text.length() && text.charAt(end) == (this == POINT ? '.' : ',')
+            ? digitsAt(text, end + 1)
+            : 0;
+    if (whole == 0
+        || whole + scale > 18
+        || (whole > 1 && text.charAt(start) == '0')
+        || text.length() != (scale == 0 ? end : end + 1 + scale)) {
+      return null;
     }
+    long unscaled = 0;
+    for (int i = start; i < text.length(); i++) {
+      unscaled = i == end ? unscaled : 10 * unscaled + text.charAt(i) - '0';
+    }
+    unscaled = start == 0 ? unscaled : -unscaled;
+    return scale == 0 ? (Object) unscaled : BigDecimal.valueOf(unscaled, scale);
+  }
+
+  /// Reads an ordinary date, or a time in whole seconds, of ISO 8601, and otherwise returns null.
+  private static @Nullable Object isoTime(String text) {
+    boolean hasTime =
+        text.length() == 19
+            && (startsWith(text, "0000-00-00 00:00:00") || startsWith(text, "0000-00-00T00:00:00"));
+    if (!(hasTime || (text.length() == 10 && startsWithIsoDate(text))) || text.charAt(0) == '0') {
+      return null;
+    }
+    try {
+      LocalDate date =
+          LocalDate.of(100 * pair(text, 0) + pair(text, 2), pair(text, 5), pair(text, 8));
+      return hasTime ? date.atTime(pair(text, 11), pair(text, 14), pair(text, 17)) : date;
+    } catch (DateTimeException _) {
+      return null; // SQL also accepts 24:00:00 and leap seconds.
+    }
+  }
+
+  private static int pair(String digits, int at) {
+    return 10 * (digits.charAt(at) - '0') + digits.charAt(at + 1) - '0';
+  }
+
+  /// Defines the results of [#parse], which takes shortcuts.
+  @Nullable Object parseByPattern(String typed, int firstYear) {
     String text = this == YMD ? numberMonth(typed, firstYear) : isNumber() ? toAscii(typed) : typed;
     Matcher match = pattern.matcher(text);
     if (!match.matches()) {
@@ -115,14 +222,6 @@ public enum Notation {
     } catch (SqlException _) {
       return null;
     }
-  }
-
-  private static boolean isPlainInteger(String text) {
-    int digits = 0;
-    while (digits < text.length() && text.charAt(digits) >= '0' && text.charAt(digits) <= '9') {
-      digits++;
-    }
-    return digits == text.length() && digits > 0 && digits <= 18 && text.charAt(0) != '0';
   }
 
   /// Replaces the Unicode minus sign, and full-width digits and separators.

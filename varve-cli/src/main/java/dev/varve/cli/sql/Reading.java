@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of one column that a notation can read, and the evidence that it is the right one.
 final class Reading {
-  private static final Pattern ISO_DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+
   private static final Pattern IP_ADDRESS =
       Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|[01]?\\d\\d?)(?:\\.|$)){4}");
 
@@ -52,7 +52,7 @@ final class Reading {
 
   /// Returns whether a date's year makes it more likely a part number, such as `5000-1-12`.
   static boolean isUnlikelyDate(String text, Object date) {
-    if (ISO_DATE.matcher(text).lookingAt()) {
+    if (Notation.startsWithIsoDate(text)) {
       return false;
     }
     int year = TwoDigitYears.yearOf(date);
@@ -62,7 +62,8 @@ final class Reading {
   /// Counts a value. `text` is null if the input's syntax, not the notation, gave it its type.
   void add(@Nullable String text, Object value, long line) {
     matches++;
-    type = requireNonNull(SqlType.common(type, Values.typeOf(value)));
+    SqlType own = Values.typeOf(value);
+    type = own.equals(type) ? type : requireNonNull(SqlType.common(type, own));
     hasOffset |= value instanceof Instant;
     lacksOffset |= !(value instanceof Instant);
     if (text == null) {
@@ -88,15 +89,18 @@ final class Reading {
 
   private boolean isUsualForm(String text) {
     if (notation.isDate()) {
-      return ISO_DATE.matcher(text).lookingAt();
+      return Notation.startsWithIsoDate(text);
     }
     if (notation == Notation.TIME) {
       return text.charAt(2) == ':' && Character.isDigit(text.charAt(text.length() - 1));
     }
-    return !notation.isNumber()
-        || text.chars()
-            .allMatch(
-                c -> Character.isDigit(c) || c == '-' || (c == '.' && notation == Notation.POINT));
+    for (int i = 0; notation.isNumber() && i < text.length(); i++) {
+      char c = text.charAt(i);
+      if (!Character.isDigit(c) && c != '-' && (c != '.' || notation != Notation.POINT)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void noteGroups(String text) {
