@@ -96,8 +96,14 @@ record() {
 # The cache holds no machine code, so that an image can be built on another processor.
 record_server() {
   # shellcheck disable=SC2086
-  record ServerTraining "$1" -XX:+UseG1GC -Xmx512m $server_jit \
+  record ServerTraining "$1" -XX:+UseG1GC -Xmx512m $short_inlining \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching
+}
+
+# With this run's profiles, the optimizing compiler would never get the trained methods.
+record_command() {
+  record "$1" "$2" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m \
+    -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining
 }
 
 record_small() {
@@ -109,7 +115,10 @@ train() {
   trap '' HUP
   priority=nice
   if [ "$kind" = aot ]; then
-    record StartupTraining "$attempt/varve.aot" -XX:+UseSerialGC -XX:TieredStopAtLevel=1
+    record_command StartupTraining "$attempt/varve.aot"
+    return
+  elif [ "$kind" = sql ]; then
+    record_command AnalyticsTraining "$attempt/varve.aot"
     return
   elif [ "$kind" = small ]; then
     # The start that follows a kill needs it, however soon that comes.
@@ -174,7 +183,7 @@ memory_below() {
 # or collections take much time. An idle server returns memory to the system.
 tune_server() {
   # Leak detection would wrap a sample of the network buffers.
-  tuning="$server_jit -Dio.netty.leakDetection.level=disabled"
+  tuning="$short_inlining -Dio.netty.leakDetection.level=disabled"
   [ ! -e /proc/self/status ] || tuning="$tuning -XX:TrimNativeHeapInterval=5000"
   case $options in
     # A file of options may contradict any of the following, or rule out the start-up cache.
@@ -215,7 +224,7 @@ relax_small() {
 }
 
 # With its default limits the optimizing compiler spends twice as long on the same long call chains.
-server_jit='-XX:FreqInlineSize=120 -XX:InlineSmallCode=800'
+short_inlining='-XX:FreqInlineSize=120 -XX:InlineSmallCode=800'
 
 # launch HOW ARGUMENT...: HOW is exec, or env to return here.
 # The caller sets $base (the parent of lib), $jar, $classpath, $flags, $subcommand and $plugins,
@@ -247,6 +256,10 @@ launch() {
     # These end before most just-in-time compilation pays off.
     get | put | delete | drop | consumers | help | version | completion)
       tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'
+      ;;
+    sql | load | import | export | sync)
+      tuning=$short_inlining
+      [ -n "$small" ] || memory_below 1536 || kind=sql
       ;;
   esac
   # Only the optimizing compiler uses the processor's AES instructions.
@@ -289,7 +302,7 @@ launch() {
     exit
   fi
   case $wants_cache:$subcommand in
-    off:* | *:bench | *:load | *:quickstart) ;;
+    off:* | *:bench | *:quickstart) ;;
     *)
       if [ "$base/cache/$kind.aot" -nt "$jar" ]; then
         aot=-XX:AOTCache=$base/cache/$kind.aot

@@ -76,7 +76,7 @@ final class SqlTraining {
   void createTables() throws IOException, SQLException {
     try (Connection connection = server.connect("preferQueryMode=simple");
         Statement statement = connection.createStatement()) {
-      for (String sql : TABLES.split(";", -1)) {
+      for (String sql : (AnalyticsTraining.SCRIPT + ";" + TABLES).split(";", -1)) {
         statement.execute(sql);
       }
     }

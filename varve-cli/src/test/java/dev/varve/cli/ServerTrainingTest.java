@@ -17,4 +17,10 @@ class ServerTrainingTest {
   void every_statement_of_a_device_succeeds() {
     assertDoesNotThrow(DeviceTraining::train);
   }
+
+  @Test
+  @Tag("slow")
+  void every_command_on_tables_succeeds() {
+    assertDoesNotThrow(AnalyticsTraining::train);
+  }
 }
