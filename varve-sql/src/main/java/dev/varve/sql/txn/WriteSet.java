@@ -67,9 +67,16 @@ public final class WriteSet {
     /// The value of `locks` before each of its additions, the latest in the lowest bits.
     short earlierLocks;
 
+    /// The key's first twelve bytes, which spare a search most reads of other keys.
+    private final long first;
+
+    private final int second;
+
     Node(WriteSet set, byte[] key, int height) {
       this.set = set;
       this.key = key;
+      first = word(key, 0, Long.BYTES);
+      second = (int) word(key, Long.BYTES, Integer.BYTES);
       links = height == 0 ? NO_LINKS : new Node[height];
     }
 
@@ -363,11 +370,31 @@ public final class WriteSet {
     return Arrays.compareUnsigned(node.key, key) < 0;
   }
 
+  /// Returns some bytes of a key as an unsigned number, padded with zeros.
+  private static long word(byte[] key, int from, int count) {
+    long word = 0;
+    for (int at = from; at < from + count; at++) {
+      word = word << Byte.SIZE | (at < key.length ? key[at] & 0xff : 0);
+    }
+    return word;
+  }
+
+  private static boolean isBefore(Node node, byte[] key, long first, int second) {
+    if (node.first != first) {
+      return Long.compareUnsigned(node.first, first) < 0;
+    }
+    return node.second != second
+        ? Integer.compareUnsigned(node.second, second) < 0
+        : isBefore(node, key);
+  }
+
   private Node search(byte[] key, boolean recordPath) {
+    long first = word(key, 0, Long.BYTES);
+    int second = (int) word(key, Long.BYTES, Integer.BYTES);
     Node node = head;
     for (int level = tails.length - 1; level >= 0; level--) {
       for (Node next = node.link(level);
-          next != null && isBefore(next, key);
+          next != null && isBefore(next, key, first, second);
           next = node.link(level)) {
         node = next;
       }
@@ -388,7 +415,7 @@ public final class WriteSet {
   }
 
   private Node insert(byte[] key, Node[] before) {
-    owner.hold(key.length + 72L);
+    owner.hold(key.length + 80L);
     if (filter != -1) {
       filter |= filterBit(key);
     }

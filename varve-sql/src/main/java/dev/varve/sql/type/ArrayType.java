@@ -145,7 +145,7 @@ sealed class ArrayType extends DataType permits NumberListType {
   @Override
   public byte[] toBytes(Object value) {
     ArrayValue array = (ArrayValue) value;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new MemberBuffer();
     out.write(Members.VERSION);
     for (int number : shape(array)) {
       Members.storeCount(out, number);
@@ -187,7 +187,7 @@ sealed class ArrayType extends DataType permits NumberListType {
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
     ArrayValue array = (ArrayValue) value;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new MemberBuffer();
     Members.sendInt(out, array.dimensions());
     Members.sendInt(out, array.elements().contains(null) ? 1 : 0);
     Members.sendInt(

@@ -159,7 +159,7 @@ public final class RowType extends DataType {
   @Override
   public byte[] toBytes(Object value) {
     RowValue row = (RowValue) value;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new MemberBuffer();
     out.write(Members.VERSION);
     if (isUnknown()) {
       storeType(out, row.type());
@@ -236,7 +236,7 @@ public final class RowType extends DataType {
   @Override
   public byte[] send(Object value, SqlType type, TypeContext context) {
     RowValue row = (RowValue) value;
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream out = new MemberBuffer();
     Members.sendInt(out, row.fields().length);
     for (int i = 0; i < row.fields().length; i++) {
       SqlType field = row.definition().fields.get(i).type();
