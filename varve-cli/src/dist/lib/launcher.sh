@@ -102,7 +102,8 @@ record_server() {
 
 # With this run's profiles, the optimizing compiler would never get the trained methods.
 record_command() {
-  record "$1" "$2" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m \
+  [ "$kind" = sql ] && main=AnalyticsTraining || main=StartupTraining
+  record $main "$1" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx256m \
     -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining
 }
 
@@ -114,11 +115,8 @@ record_small() {
 train() {
   trap '' HUP
   priority=nice
-  if [ "$kind" = aot ]; then
-    record_command StartupTraining "$attempt/varve.aot"
-    return
-  elif [ "$kind" = sql ]; then
-    record_command AnalyticsTraining "$attempt/varve.aot"
+  if [ "$kind" = aot ] || [ "$kind" = sql ]; then
+    record_command "$attempt/varve.aot"
     return
   elif [ "$kind" = small ]; then
     # The start that follows a kill needs it, however soon that comes.
@@ -254,7 +252,7 @@ launch() {
       esac
       ;;
     # These end before most just-in-time compilation pays off.
-    get | put | delete | drop | consumers | help | version | completion)
+    get | put | delete | drop | keyspaces | stats | consumers | help | version | completion)
       tuning='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=10 -XX:-UsePerfData'
       ;;
     sql | load | import | export | sync)
@@ -301,6 +299,13 @@ launch() {
     fi
     exit
   fi
+  case ${VARVE_AOT:-}:$kind in
+    install:aot | install:sql)
+      priority=
+      [ "$base/cache/$kind.aot" -nt "$jar" ] ||
+        { mkdir -p "$base/cache" && record_command "$base/cache/$kind.aot" >&2; }
+      ;;
+  esac
   case $wants_cache:$subcommand in
     off:* | *:bench | *:quickstart) ;;
     *)

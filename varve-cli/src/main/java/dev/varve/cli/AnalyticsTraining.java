@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 /// use SQL. The other commands have their own, because a JVM loads all classes of its cache.
 @NullMarked
 final class AnalyticsTraining {
-  /// Statements, separated by semicolons, that leave the row table `visit`. A server runs them too.
-  static final String SCRIPT =
+  /// The statements that create the tables, separated by semicolons. A server runs them too.
+  static final String TABLES =
       """
       CREATE TABLE visit (id bigint PRIMARY KEY, site int, at timestamp, day date, page text,
         seconds double precision, price numeric(9, 2), paid boolean);
@@ -24,6 +24,12 @@ final class AnalyticsTraining {
       CREATE INDEX ON visit (site, at);
       CREATE TABLE hit WITH (engine = columnar) AS SELECT * FROM visit;
       CREATE TABLE site AS SELECT g AS site, 'site ' || g % 12 AS kind FROM generate_series(0, 502) g;
+      UPDATE visit SET price = price + 1 WHERE site < 100
+      """;
+
+  /// Queries of those tables, likewise.
+  static final String QUERIES =
+      """
       SELECT count(*), sum(price), avg(seconds), min(at), max(page) FROM hit WHERE site > 40 AND paid;
       SELECT site, count(DISTINCT page), sum(seconds) FROM hit GROUP BY site ORDER BY 3 DESC LIMIT 5;
       SELECT page, count(*), stddev(seconds) FROM hit WHERE page LIKE '%1%' GROUP BY page ORDER BY 2, 1;
@@ -33,9 +39,7 @@ final class AnalyticsTraining {
       SELECT day, avg(price) FROM visit LEFT JOIN site USING (site) WHERE kind IN ('site 1', 'site 2')
         GROUP BY day ORDER BY day;
       SELECT max(n) FROM (SELECT rank() OVER (PARTITION BY site ORDER BY at) AS n FROM hit) ranked;
-      SELECT id, upper(page) FROM hit ORDER BY seconds DESC, id LIMIT 10;
-      UPDATE visit SET price = price + 1 WHERE site < 100;
-      DROP TABLE hit, site
+      SELECT id, upper(page) FROM hit ORDER BY seconds DESC, id LIMIT 10
       """;
 
   private AnalyticsTraining() {}
@@ -52,11 +56,11 @@ final class AnalyticsTraining {
     }
   }
 
-  /// Runs the script, and takes its table through each common format.
+  /// Runs the statements, and takes a table through each common format.
   private static void runCommands(Path scratch) throws IOException {
     String store = scratch.resolve("tables").toString();
     OutputStream ignored = OutputStream.nullOutputStream();
-    run(store, ignored, "sql", SCRIPT);
+    run(store, ignored, "sql", TABLES + ";" + QUERIES);
     try (OutputStream out = Files.newOutputStream(scratch.resolve("visit.jsonl"))) {
       run(store, out, "sql", "--json", "TABLE visit");
     }

@@ -31,6 +31,7 @@ final class ServerTraining {
       for (int pass = 0; pass < passes; pass++) {
         redis.runPass(requests);
         sql.runPass(requests / 2);
+        sql.analyze(Math.ceilDiv(requests, 1600));
         server.fetch("/metrics");
       }
     }

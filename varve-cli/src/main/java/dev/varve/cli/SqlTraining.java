@@ -76,7 +76,7 @@ final class SqlTraining {
   void createTables() throws IOException, SQLException {
     try (Connection connection = server.connect("preferQueryMode=simple");
         Statement statement = connection.createStatement()) {
-      for (String sql : (AnalyticsTraining.SCRIPT + ";" + TABLES).split(";", -1)) {
+      for (String sql : (AnalyticsTraining.TABLES + ";" + TABLES).split(";", -1)) {
         statement.execute(sql);
       }
     }
@@ -99,6 +99,18 @@ final class SqlTraining {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the training was interrupted", e);
+    }
+  }
+
+  /// Runs the analytical queries, often enough for their loops to get profiles.
+  void analyze(int rounds) throws IOException, SQLException {
+    try (Connection connection = server.connect("");
+        Statement statement = connection.createStatement()) {
+      for (int round = 0; round < rounds; round++) {
+        for (String sql : AnalyticsTraining.QUERIES.split(";", -1)) {
+          statement.execute(sql);
+        }
+      }
     }
   }
 

@@ -43,16 +43,23 @@ public final class Escapes {
     };
   }
 
+  private static boolean isPrintable(String text) {
+    for (int at = 0; at < text.length(); at += Character.charCount(text.codePointAt(at))) {
+      if (!isPrintable(text.codePointAt(at))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Returns the text, in its escaped form if a terminal would interpret any of its characters.
   public static String printable(String text) {
-    return text.codePoints().allMatch(Escapes::isPrintable)
-        ? text
-        : escape(text.getBytes(StandardCharsets.UTF_8));
+    return isPrintable(text) ? text : escape(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /// Returns equivalent JSON in which every unprintable character is escaped.
   public static String printableJson(String json) {
-    if (json.codePoints().allMatch(Escapes::isPrintable)) {
+    if (isPrintable(json)) {
       return json;
     }
     StringBuilder escaped = new StringBuilder();
