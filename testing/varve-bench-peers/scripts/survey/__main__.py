@@ -14,7 +14,7 @@ from pathlib import Path
 import report
 from interfaces import INTERFACES
 from measuring import Row, measure
-from processes import Programs, postgresql
+from processes import Programs, install_caches, postgresql
 from suites import Suite, read_suites
 
 
@@ -56,6 +56,7 @@ def survey(suite: Suite, name: str, programs: Programs, given: argparse.Namespac
 
 def main() -> int:
     given = options()
+    install_caches()
     rows = []
     with tempfile.TemporaryDirectory() as work, postgresql(Path(work)) as port:
         programs = Programs(Path(work), port)

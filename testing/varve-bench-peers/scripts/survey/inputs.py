@@ -36,28 +36,42 @@ def write_text(rows: list[Row]) -> None:
     objects = [dict(zip(NAMES, row, strict=True)) for row in rows]
     Path("in.jsonl").write_text("".join(json.dumps(each) + "\n" for each in objects))
     features = [
-        {"type": "Feature", "geometry": {"type": "Point", "coordinates": row[4:6]}, "properties": each}
+        {
+            "type": "Feature",
+            "geometry": {"type": "Point", "coordinates": row[4:6]},
+            "properties": each,
+        }
         for row, each in zip(rows, objects, strict=True)
     ]
     Path("in.geojson").write_text(json.dumps({"type": "FeatureCollection", "features": features}))
-    lines = (f"heat,site=s{row[1] % 20} x={row[4]},y={row[5]} {1767225600 + row[0]}\n" for row in rows)
+    lines = (
+        f"heat,site=s{row[1] % 20} x={row[4]},y={row[5]} {1767225600 + row[0]}\n" for row in rows
+    )
     Path("in.lines").write_text("".join(lines))
     with open("in.resp", "w", newline="") as out:
         for row in rows:
-            for words in (("SET", f"k{row[0]}", row[6]), ("HSET", f"h{row[1]}", str(row[0]), row[2])):
+            for words in (
+                ("SET", f"k{row[0]}", row[6]),
+                ("HSET", f"h{row[1]}", str(row[0]), row[2]),
+            ):
                 out.write(f"*{len(words)}\r\n" + "".join(f"${len(w)}\r\n{w}\r\n" for w in words))
 
 
 def write_sqlite(rows: list[Row]) -> None:
     with sqlite3.connect("in.sqlite") as db:
-        columns = "id INTEGER PRIMARY KEY, site INT, seen TEXT, price REAL, x REAL, y REAL, note TEXT"
+        columns = (
+            "id INTEGER PRIMARY KEY, site INT, seen TEXT, price REAL, x REAL, y REAL, note TEXT"
+        )
         db.execute(f"CREATE TABLE t ({columns})")
         db.executemany("INSERT INTO t VALUES (?, ?, ?, ?, ?, ?, ?)", rows)
 
 
 def write_workbook(rows: list[Row]) -> None:
     schemas = "http://schemas.openxmlformats.org"
-    main, links = f"{schemas}/spreadsheetml/2006/main", f"{schemas}/officeDocument/2006/relationships"
+    main, links = (
+        f"{schemas}/spreadsheetml/2006/main",
+        f"{schemas}/officeDocument/2006/relationships",
+    )
 
     def cell(value: object) -> str:
         text = isinstance(value, str)
@@ -65,16 +79,24 @@ def write_workbook(rows: list[Row]) -> None:
 
     def link(kind: str, target: str) -> str:
         entry = f'<Relationship Id="r1" Type="{links}/{kind}" Target="{target}"/>'
-        return f'<Relationships xmlns="{schemas}/package/2006/relationships">{entry}</Relationships>'
+        return (
+            f'<Relationships xmlns="{schemas}/package/2006/relationships">{entry}</Relationships>'
+        )
 
     data = "".join(f"<row>{''.join(map(cell, row))}</row>" for row in [NAMES, *rows])
     sheets = '<sheets><sheet name="t" sheetId="1" r:id="r1"/></sheets>'
     with zipfile.ZipFile("in.xlsx", "w", zipfile.ZIP_DEFLATED) as book:
-        book.writestr("[Content_Types].xml", f'<Types xmlns="{schemas}/package/2006/content-types"/>')
+        book.writestr(
+            "[Content_Types].xml", f'<Types xmlns="{schemas}/package/2006/content-types"/>'
+        )
         book.writestr("_rels/.rels", link("officeDocument", "xl/workbook.xml"))
         book.writestr("xl/_rels/workbook.xml.rels", link("worksheet", "t.xml"))
-        book.writestr("xl/workbook.xml", f'<workbook xmlns="{main}" xmlns:r="{links}">{sheets}</workbook>')
-        book.writestr("xl/t.xml", f'<worksheet xmlns="{main}"><sheetData>{data}</sheetData></worksheet>')
+        book.writestr(
+            "xl/workbook.xml", f'<workbook xmlns="{main}" xmlns:r="{links}">{sheets}</workbook>'
+        )
+        book.writestr(
+            "xl/t.xml", f'<worksheet xmlns="{main}"><sheetData>{data}</sheetData></worksheet>'
+        )
 
 
 def write_recording(rows: list[Row]) -> None:
@@ -83,7 +105,10 @@ def write_recording(rows: list[Row]) -> None:
     def text(value: str) -> bytes:
         return struct.pack("<I", len(value)) + value.encode()
 
-    records = [(1, text("") + text("")), (4, struct.pack("<HH", 1, 0) + text("/t") + text("json") + bytes(4))]
+    records = [
+        (1, text("") + text("")),
+        (4, struct.pack("<HH", 1, 0) + text("/t") + text("json") + bytes(4)),
+    ]
     for row in rows:
         time = (1767225600_000 + row[0]) * 1_000_000
         message = json.dumps({"site": row[1], "x": row[4], "y": row[5]}).encode()

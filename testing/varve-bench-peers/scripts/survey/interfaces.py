@@ -100,11 +100,9 @@ def shell(work: Path, varve_start: float, **variables: str) -> Client:
 
 def tools(_: Programs, work: Path, stack: ExitStack) -> Client:
     ports = stack.enter_context(processes.varve(work))
-    command = (VARVE, "-q", "-d", work / "idle", "sql")
-    subprocess.run([*command, "CREATE TABLE first (id int)"], check=True, capture_output=True)
     return shell(
         work,
-        start_up([*command, "SELECT 1"]),
+        start_up([VARVE, "version"]),
         varve=str(VARVE),
         url=url(ports.postgresql),
         port=str(ports.redis),

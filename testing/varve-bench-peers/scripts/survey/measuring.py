@@ -20,8 +20,15 @@ class Timing:
     failed: bool = False
 
 
+def failure(error: Failure) -> Timing:
+    return Timing(math.inf, math.inf, str(error), failed=True)
+
+
 def measure(client: Client, script: Script, runs: int) -> dict[str, Timing]:
-    client.run(script.setup)
+    try:
+        client.run(script.setup)
+    except Failure as error:
+        return dict.fromkeys(script.cases, failure(error))
     timings = {}
     for name, steps in script.cases.items():
         outcomes: list[Outcome] = []
@@ -37,7 +44,7 @@ def measure(client: Client, script: Script, runs: int) -> dict[str, Timing]:
             best = min(outcome.seconds for outcome in outcomes)
             timings[name] = Timing(outcomes[0].seconds, best, outcomes[0].answer)
         except Failure as error:
-            timings[name] = Timing(math.inf, math.inf, str(error), failed=True)
+            timings[name] = failure(error)
     return timings
 
 

@@ -16,8 +16,7 @@ VARVE = HOME / "bin/varve" if HOME else ROOT / "varve"
 JARS = (HOME or ROOT / "varve-cli/target") / "lib/*"
 START_SECONDS = 120
 
-# The launcher would build its start-up cache during the measurement.
-os.environ.setdefault("VARVE_AOT", "off")
+
 os.environ["PGOPTIONS"] = "-c client_min_messages=warning"
 
 
@@ -43,6 +42,15 @@ class Ports:
     http: int
 
 
+def install_caches() -> None:
+    """Builds the start-up caches, which the launcher would otherwise do during the measurement."""
+    if "VARVE_AOT" not in os.environ:
+        for command in (["serve"], ["sql", "--help"], ["version"]):
+            variables = os.environ | {"VARVE_AOT": "install"}
+            subprocess.run([VARVE, *command], env=variables, check=True, capture_output=True)
+        os.environ["VARVE_AOT"] = "installed"
+
+
 def url(port: int, database: str = "varve") -> str:
     return f"postgresql://default@127.0.0.1:{port}/{database}"
 
@@ -56,7 +64,9 @@ def free_ports(count: int) -> list[int]:
 
 
 @contextmanager
-def server(command: list[str | Path], log: Path, ready: str, user: str | None = None) -> Iterator[None]:
+def server(
+    command: list[str | Path], log: Path, ready: str, user: str | None = None
+) -> Iterator[None]:
     """Runs a program from the time at which it has printed `ready`."""
     with log.open("w") as output:
         process = subprocess.Popen(command, stdout=output, stderr=output, user=user, cwd="/")

@@ -3,6 +3,7 @@ package dev.varve.sql.jdbc;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.SqlResult;
+import dev.varve.sql.syntax.Parser;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -67,9 +68,11 @@ final class SurveyWorker {
   private static Result run(Session session, String script) {
     long rows = 0;
     Object first = null;
-    try (SqlResult result = session.execute(script)) {
-      for (Object[] row = result.next(); row != null; row = result.next()) {
-        first = rows++ == 0 ? row[0] : first;
+    for (String statement : Parser.split(script)) {
+      try (SqlResult result = session.execute(statement)) {
+        for (Object[] row = result.next(); row != null; row = result.next()) {
+          first = rows++ == 0 ? row[0] : first;
+        }
       }
     }
     return new Result(rows, first);
