@@ -42,9 +42,12 @@ record ClosestRows(Distributor planner) {
       return false;
     }
     double questions = planner.rows(left.plan());
-    return hasIndex(rows.plan(), Scalars.columns(links))
-        ? questions * ROWS_PER_QUESTION > Math.max(ROWS_PER_QUESTION, planner.rows(rows.plan()))
-        : left.isWide() || questions > SCANNED_PER_FETCHED;
+    if (!hasIndex(rows.plan(), Scalars.columns(links))) {
+      return left.isWide() || questions > SCANNED_PER_FETCHED;
+    }
+    // A coordinator without slots cannot tell a small table from a huge one.
+    return (planner.hasSample(rows.plan()) || planner.hasSample(left.plan()))
+        && questions * ROWS_PER_QUESTION > Math.max(ROWS_PER_QUESTION, planner.rows(rows.plan()));
   }
 
   private static boolean isInequality(Scalar test) {

@@ -558,6 +558,13 @@ public final class Distributor {
     return rows(plan) <= SENT_ROWS_MAX;
   }
 
+  /// Returns whether this shard has rows of a distributed table that a plan reads.
+  boolean hasSample(Rel plan) {
+    return plan instanceof Rel.Scan scan
+        ? Distribution.of(scan.table()) != null && context.rowCount(scan.table()) > 0
+        : Rels.inputs(plan).stream().anyMatch(this::hasSample);
+  }
+
   /// Estimates a plan's rows. Of a distributed table, it knows only those of this shard.
   double rows(Rel plan) {
     return estimator.applyAsDouble(plan);
