@@ -31,7 +31,7 @@ final class WindowsLauncherTest {
         find(
             option,
             between(unix, "tune_server() {", "\n}")
-                + between(unix, "server_jit='", "\n")
+                + between(unix, "short_inlining='", "\n")
                 + between(unix, "# The Raft library", "# These end").replace("gc=", " "));
     expected.removeIf(each -> each.matches(".*(TrimNativeHeap|TransparentHugePages).*"));
     assertEquals(expected, find(option, between(windows, "goto small", "\n:small")));
