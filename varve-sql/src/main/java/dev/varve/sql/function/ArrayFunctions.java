@@ -182,7 +182,8 @@ final class ArrayFunctions {
     return Values.hashKey(element);
   }
 
-  /// Returns whether an element that is not null is among some keys, or is not.
+  /// Returns whether any element that is not null is in `keys` or, unless `among`, is missing
+  /// there.
   private static boolean hasAny(ArrayValue array, Set<Object> keys, boolean among) {
     for (Object element : array.elements()) {
       if (element != null && keys.contains(key(element)) == among) {
@@ -193,7 +194,7 @@ final class ArrayFunctions {
   }
 
   private static Set<Object> keySet(ArrayValue array) {
-    Set<Object> keys = HashSet.newHashSet(array.size());
+    Set<Object> keys = new HashSet<>();
     for (Object element : array.elements()) {
       if (element != null) {
         keys.add(key(element));

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -179,13 +182,13 @@ public final class IndexKeys {
       return List.of();
     }
     if (!index.isOrdered()) {
-      List<byte[]> keys = new ArrayList<>();
+      Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
       @Nullable Object[] values = Keys.pick(source, positions);
       Values.export(values, TypeContext.DEFAULT);
       for (byte[] term : context.indexKind(index).terms(index, values)) {
         keys.add(Keys.concat(Keys.term(index, term), rowKey));
       }
-      return sortedAndDistinct(keys);
+      return Collections.unmodifiableSet(keys);
     }
     byte[] key = Keys.of(table, index, source, positions, Bands.ofKey(table.space(), rowKey));
     return List.of(
@@ -194,8 +197,8 @@ public final class IndexKeys {
             : Keys.entry(table, index, key, rowKey));
   }
 
-  private List<byte[]> termEntries(@Nullable Object @Nullable [] source, byte[] rowKey) {
-    List<byte[]> keys = new ArrayList<>();
+  private Collection<byte[]> termEntries(@Nullable Object @Nullable [] source, byte[] rowKey) {
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     for (int i = 0; source != null && i < positions.size(); i++) {
       int part = i;
       Object value = source[positions.get(part)];
@@ -206,19 +209,6 @@ public final class IndexKeys {
                 term -> keys.add(Keys.concat(Keys.term(index, Keys.numbered(part, term)), rowKey)));
       }
     }
-    return sortedAndDistinct(keys);
-  }
-
-  /// Takes linear time for the keys of the many classes whose terms are in order already.
-  private static List<byte[]> sortedAndDistinct(List<byte[]> keys) {
-    keys.sort(Arrays::compareUnsigned);
-    int kept = 0;
-    for (int i = 0; i < keys.size(); i++) {
-      if (kept == 0 || !Arrays.equals(keys.get(kept - 1), keys.get(i))) {
-        keys.set(kept++, keys.get(i));
-      }
-    }
-    keys.subList(kept, keys.size()).clear();
     return keys;
   }
 
