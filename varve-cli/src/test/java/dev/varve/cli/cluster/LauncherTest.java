@@ -109,6 +109,27 @@ class LauncherTest {
         run("echo $jdk", environment));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "load, false, sql",
+    "sql, false, sql",
+    "sql, true, aot",
+    "--small sql, false, aot",
+    "get, false, aot"
+  })
+  void commands_on_tables_have_their_own_cache_unless_memory_is_short(
+      String command, boolean isShort, String cache) throws Exception {
+    String script =
+        """
+        jar=$base/jar; mkdir "$base/cache"; touch -t 200001010000 "$jar"
+        touch "$base/cache/sql.aot" "$base/cache/aot.aot"
+        memory_below() { %s; }; find_subcommand %s; launch echo
+        """
+            .formatted(isShort, command);
+    String options = run(script, Map.of("VARVE_AOT", "installed"));
+    assertTrue(options.contains("-XX:AOTCache=" + base + "/cache/" + cache + ".aot "), options);
+  }
+
   private String run(String script, Map<String, String> environment) throws Exception {
     ProcessBuilder builder = new ProcessBuilder("sh", "-c", SETUP + script);
     builder.environment().keySet().removeIf(name -> name.matches("VARVE_.*|.*JAVA.*_OPTIONS"));

@@ -64,8 +64,7 @@ public final class ArrayAccess {
     return bound == null ? absent : bound;
   }
 
-  /// Returns the subscripts of a position in a box. Returns the arguments after the first and
-  /// before `end`.
+  /// Returns the arguments after the first and before `end`.
   public static int[] subscripts(Arguments a, int end) {
     int[] subscripts = new int[end - 1];
     for (int i = 1; i < end; i++) {
@@ -74,6 +73,7 @@ public final class ArrayAccess {
     return subscripts;
   }
 
+  /// Returns the subscripts of a position in a box.
   private static int[] subscripts(int position, int[] first, int[] lengths) {
     int[] subscripts = new int[first.length];
     for (int i = first.length - 1, rest = position; i >= 0; rest /= lengths[i--]) {

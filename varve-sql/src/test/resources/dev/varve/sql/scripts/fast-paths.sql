@@ -269,3 +269,7 @@ ALTER TABLE made ADD CHECK (n < 5 OR maker = 'a') => error 23514
 ALTER TABLE made ADD CHECK (false) => error 23514
 INSERT INTO maker VALUES ('c') => ok 1
 ALTER TABLE made ADD FOREIGN KEY (maker) REFERENCES maker, ADD CHECK (n < 5 OR maker = 'c') => ok
+ALTER TABLE made ADD body text => ok
+UPDATE made SET body = repeat(md5(n::text), 1000 * n) => ok 5
+ALTER TABLE made ADD CHECK (length(body) < 160000) => error 23514
+ALTER TABLE made ADD CHECK (length(body) = 32000 * n) => ok

@@ -16,8 +16,8 @@ import org.jspecify.annotations.NullMarked;
 /// fetches the right rows once and sorts both sides. The sort spills, so it needs no size limit.
 @NullMarked
 record ClosestRows(Distributor planner) {
-  /// A question to the shards takes as long as fetching this many rows.
-  private static final double ROWS_PER_QUESTION = 1000;
+  /// A lookup on the shards takes as long as fetching this many rows.
+  private static final double ROWS_PER_LOOKUP = 1000;
 
   /// Without an index, the shards scan this many rows in the time in which one is fetched.
   private static final double SCANNED_PER_FETCHED = 10;
@@ -41,13 +41,13 @@ record ClosestRows(Distributor planner) {
         || !(planner.placeOnce(on.input()) instanceof Placed.Sharded rows)) {
       return false;
     }
-    double questions = planner.rows(left.plan());
+    double lookups = planner.rows(left.plan());
     if (!hasIndex(rows.plan(), Scalars.columns(links))) {
-      return left.isWide() || questions > SCANNED_PER_FETCHED;
+      return left.isWide() || lookups > SCANNED_PER_FETCHED;
     }
     // A coordinator without slots cannot tell a small table from a huge one.
     return (planner.hasSample(rows.plan()) || planner.hasSample(left.plan()))
-        && questions * ROWS_PER_QUESTION > Math.max(ROWS_PER_QUESTION, planner.rows(rows.plan()));
+        && lookups * ROWS_PER_LOOKUP > Math.max(ROWS_PER_LOOKUP, planner.rows(rows.plan()));
   }
 
   private static boolean isInequality(Scalar test) {
