@@ -46,6 +46,19 @@ public final class Bytes {
     return bytes;
   }
 
+  static byte[] prefixed(byte[] rest, long prefix) {
+    byte[] bytes = after(Long.BYTES, rest);
+    putLong(bytes, 0, prefix);
+    return bytes;
+  }
+
+  static byte[] prefixed(byte[] rest, long first, long second) {
+    byte[] bytes = after(2 * Long.BYTES, rest);
+    putLong(bytes, 0, first);
+    putLong(bytes, Long.BYTES, second);
+    return bytes;
+  }
+
   /// Returns `gap` zero bytes followed by `rest`.
   public static byte[] after(int gap, byte[] rest) {
     byte[] bytes = new byte[gap + rest.length];

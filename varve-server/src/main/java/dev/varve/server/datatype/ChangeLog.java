@@ -8,7 +8,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The stored [Edits] that a value's pages lack. The newest are in the key's record, and older ones
 /// in numbered segments among the value's parts.
@@ -23,8 +22,10 @@ final class ChangeLog {
   ///
   /// @param writer identifies the object that appended last
   /// @param first the number of the oldest segment
-  /// @param last the number that `tail` will have as a segment
-  record Position(long writer, long first, long last, ByteBuffer tail) {
+  /// @param last the number that the tail will have as a segment
+  /// @param array holds the tail, the newest edits, from `tailAt` on
+  @SuppressWarnings("ArrayRecordComponent") // Positions are compared by matches.
+  record Position(long writer, long first, long last, byte[] array, int tailAt, int tailBytes) {
     private static final int HEADER = 3 * Long.BYTES + Integer.BYTES;
 
     static Position read(byte[] record, int at) {
@@ -32,32 +33,38 @@ final class ChangeLog {
           Bytes.longAt(record, at),
           Bytes.longAt(record, at + 8),
           Bytes.longAt(record, at + 16),
-          ByteBuffer.wrap(record, at + HEADER, Bytes.intAt(record, at + 24)));
+          record,
+          at + HEADER,
+          Bytes.intAt(record, at + 24));
     }
 
     int length() {
-      return HEADER + tail.remaining();
+      return HEADER + tailBytes;
     }
 
     void write(byte[] record, int at) {
       Bytes.putLong(record, at, writer);
       Bytes.putLong(record, at + 8, first);
       Bytes.putLong(record, at + 16, last);
-      Bytes.putInt(record, at + 24, tail.remaining());
-      tail.get(tail.position(), record, at + HEADER, tail.remaining());
+      Bytes.putInt(record, at + 24, tailBytes);
+      System.arraycopy(array, tailAt, record, at + HEADER, tailBytes);
+    }
+
+    boolean matches(Position other) {
+      return writer == other.writer && last == other.last && tailBytes == other.tailBytes;
+    }
+
+    private ByteBuffer tail() {
+      return ByteBuffer.wrap(array, tailAt, tailBytes);
     }
   }
 
   private final Table parts;
   private final long id;
-  private long signature = ThreadLocalRandom.current().nextLong();
   private final Deque<Integer> segmentLengths = new ArrayDeque<>(0);
   private long segmentBytes;
+  private long signature = ThreadLocalRandom.current().nextLong();
   private long writer = signature;
-
-  /// The position that this object last took over from the record.
-  private @Nullable Position origin;
-
   private long last;
   private Edits tail = new Edits();
 
@@ -69,7 +76,7 @@ final class ChangeLog {
   }
 
   Position position() {
-    return new Position(writer, first(), last, tail.from(0));
+    return new Position(writer, first(), last, tail.array(), 0, tail.length());
   }
 
   private long first() {
@@ -94,15 +101,11 @@ final class ChangeLog {
     return tail;
   }
 
-  boolean isAt(Position stored) {
-    return writer == stored.writer && last == stored.last && tailBytes() == stored.tail.remaining();
-  }
-
   /// Returns whether a stored log continues this one, and still has all edits that this one lacks.
   boolean precedes(Position stored) {
     return writer == stored.writer
         && stored.first <= last
-        && (last < stored.last || (last == stored.last && tailBytes() < stored.tail.remaining()));
+        && (last < stored.last || (last == stored.last && tailBytes() < stored.tailBytes));
   }
 
   /// Advances to a stored position, and passes on the new edits of each segment.
@@ -110,8 +113,8 @@ final class ChangeLog {
     while (true) {
       ByteBuffer edits =
           last == stored.last
-              ? stored.tail.duplicate()
-              : ByteBuffer.wrap(requireNonNull(parts.get(key(last)), "missing log segment"));
+              ? stored.tail()
+              : ByteBuffer.wrap(requireNonNull(parts.getOnce(key(last)), "missing log segment"));
       tail.append(edits.position(edits.position() + tailBytes()));
       receiver.accept(edits);
       if (last == stored.last) {
@@ -122,29 +125,14 @@ final class ChangeLog {
     while (first() < stored.first) {
       segmentBytes -= segmentLengths.remove();
     }
-    adopt(stored);
-  }
-
-  private void adopt(Position stored) {
     writer = stored.writer;
     signature = ThreadLocalRandom.current().nextLong();
-    origin = position();
   }
 
-  /// Returns the edits after an earlier position of this log, or null unless the tail has them all.
-  @Nullable ByteBuffer editsAfter(Position stored) {
-    boolean isEarlier =
-        stored.equals(origin) || (stored.writer == writer && stored.tail.remaining() < tailBytes());
-    return isEarlier && stored.last == last && stored.first == first()
-        ? tail.from(stored.tail.remaining())
-        : null;
-  }
-
-  /// Drops the edits of [#editsAfter].
+  /// Returns to an earlier position that has the same segments.
   void rewind(Position stored) {
     tail = new Edits();
-    tail.append(stored.tail);
-    adopt(stored);
+    follow(stored, _ -> {});
   }
 
   /// Moves the newest edits from the record to a segment.

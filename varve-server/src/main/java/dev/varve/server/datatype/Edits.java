@@ -5,8 +5,9 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// A growing sequence of changes to pages, in the stored form of a [ChangeLog].
-sealed class Edits permits LiveValue.Dirty {
+/// A growing sequence of changes to pages, in the stored form of a [ChangeLog]. The methods that
+/// record a change return its length.
+final class Edits {
   private static final int STORED = 0;
   private static final int REPLACED = 1;
   private static final int ADDED = 2;
@@ -29,17 +30,9 @@ sealed class Edits permits LiveValue.Dirty {
     return length;
   }
 
-  int capacity() {
-    return bytes.length;
-  }
-
-  /// Returns the bytes from a position on, without copying them. Appending leaves them alone.
-  ByteBuffer from(int position) {
-    return ByteBuffer.wrap(bytes, position, length - position);
-  }
-
-  void dropLast(int count) {
-    length -= count;
+  /// Returns an array that starts with the edits. Appending leaves them alone.
+  byte[] array() {
+    return bytes;
   }
 
   byte[] toBytes() {
@@ -52,28 +45,30 @@ sealed class Edits permits LiveValue.Dirty {
   }
 
   /// Records [Page#replace].
-  void replaced(long page, int from, int to, byte[][] items) {
-    number((page << KIND_BITS) | REPLACED);
-    number(from);
-    number(to - from);
+  int replaced(long page, int from, int to, byte[][] items) {
+    int start = length;
+    numbers((page << KIND_BITS) | REPLACED, from, to - from);
     number(items.length);
     for (byte[] item : items) {
       string(item);
     }
+    return length - start;
   }
 
   /// Records [Page#add].
-  void added(long page, int position, long amount) {
-    number((page << KIND_BITS) | ADDED);
-    number(position);
-    number(Varints.zigzag(amount));
+  int added(long page, int position, long amount) {
+    int start = length;
+    numbers((page << KIND_BITS) | ADDED, position, Varints.zigzag(amount));
+    return length - start;
   }
 
   /// Records [Page#overwrite].
-  void overwritten(long page, int position, byte[] data) {
+  int overwritten(long page, int position, byte[] data) {
+    int start = length;
     number((page << KIND_BITS) | OVERWRITTEN);
     number(position);
     string(data);
+    return length - start;
   }
 
   /// Appends edits that are already encoded.
@@ -82,19 +77,6 @@ sealed class Edits permits LiveValue.Dirty {
     reserve(count);
     edits.get(edits.position(), bytes, length, count);
     length += count;
-  }
-
-  /// Appends the edits of another sequence from a position on.
-  void append(Edits other, int position) {
-    int count = other.length - position;
-    reserve(count);
-    System.arraycopy(other.bytes, position, bytes, length, count);
-    length += count;
-  }
-
-  /// Returns a byte near the end, to load that into the processor's cache.
-  int touch() {
-    return length == 0 ? 0 : bytes[length - 1];
   }
 
   private void string(byte[] data) {
@@ -107,6 +89,13 @@ sealed class Edits permits LiveValue.Dirty {
   private void number(long value) {
     reserve(NUMBER_BYTES_MAX);
     length = Varints.write(bytes, length, value);
+  }
+
+  private void numbers(long first, long second, long third) {
+    reserve(3 * NUMBER_BYTES_MAX);
+    length =
+        Varints.write(
+            bytes, Varints.write(bytes, Varints.write(bytes, length, first), second), third);
   }
 
   private void reserve(int count) {

@@ -2,64 +2,57 @@ package dev.varve.server.datatype;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import io.netty.util.collection.LongObjectHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.function.LongConsumer;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The pages of one value that differ from the stored ones.
+/// The pages of one value that differ from the stored ones. Commands change them in place.
 ///
-/// Without a [ChangeLog] they are written back when the command saves the value. With one, the
-/// command stores only its edits, and [LiveValues] keeps this object for the next command.
+/// A cold value writes them back when the command saves it. A hot one keeps them, and stores only
+/// the command's edits in its [ChangeLog].
 final class LiveValue {
-  /// The heap of a dirty page besides its edits and content.
-  private static final int DIRTY_OVERHEAD = 160;
+  /// The heap of this object with the tail of its log.
+  static final int OVERHEAD = 2048;
+
+  /// The heap of a dirty page besides its content.
+  private static final int PAGE_OVERHEAD = 128;
 
   /// While the log is full, a command writes back a page for this many bytes of its edits.
   private static final int QUOTA_BYTES = 512;
 
-  /// The logged edits by which a page differs from the stored one.
-  static final class Dirty extends Edits {
-    /// Null after an eviction or a replay. The stored page and the edits then restore it.
-    @Nullable Page page;
+  /// After a rollback, this many commands keep what an undo needs. On a full disk, each is undone.
+  private static final int UNDOABLE_COMMANDS = 64;
 
-    /// The bytes that [ResidentPages] counts for the page, or 0 if it is not among them.
-    int residentBytes;
+  /// The state before the last command, if that has only added edits to the log's tail.
+  private record Before(ChangeLog.Position position, long epoch, Map<Page, byte[]> contents) {}
 
-    boolean used;
-    private final long number;
-    private final long firstSegment;
+  final long id;
+  DatabaseKey key;
+  long changedAt;
 
-    /// The neighbors in the order of the first edits, or null once the page is stored.
-    private @Nullable Dirty older;
-
-    private @Nullable Dirty newer;
-
-    /// Whether the page has changes that are not logged, so that the command must write it back.
-    private boolean unlogged;
-
-    private Dirty(long number, long firstSegment) {
-      this.number = number;
-      this.firstSegment = firstSegment;
-    }
-  }
+  /// The part of [#heapBytes] that [LiveValues] has counted.
+  long countedBytes;
 
   private final Storage storage;
-  private final ResidentPages resident;
-  private final long id;
 
   /// By the [#spread] of the page number.
-  private final LongObjectHashMap<Dirty> dirty = new LongObjectHashMap<>(4);
+  private final LongObjectHashMap<Page> dirty = new LongObjectHashMap<>(4);
 
   /// Closes the ring of the dirty pages: the oldest one is its newer neighbor.
-  private final Dirty ring = new Dirty(Page.ROOT, 0);
+  private final Page ring = new Page(Page.ROOT, Bytes.EMPTY);
 
-  private final List<Dirty> unlogged = new ArrayList<>();
+  private final List<Page> unlogged = new ArrayList<>();
   private @Nullable ChangeLog log;
-  private long heapBytes;
+  private @Nullable Before before;
+  private int undoableCommands;
+  private long pageBytes;
+  private int rewrites;
 
   /// Whether there are changes since the last save, as a failed command leaves them.
   private boolean unsaved;
@@ -67,29 +60,23 @@ final class LiveValue {
   /// The number of dirty pages at the last save.
   private int savedPages;
 
-  /// The view's epoch at the last change.
-  private long epoch;
-
-  LiveValue(Storage storage, long id, @Nullable ChangeLog log) {
-    this.storage = storage;
-    this.resident = storage.live.pages;
+  /// Creates a value that has not read its log yet.
+  ///
+  /// @param replaced the object that was found to be out of date, if any
+  LiveValue(
+      Entry entry, long id, ChangeLog.@Nullable Position stored, @Nullable LiveValue replaced) {
     this.id = id;
-    this.log = log;
+    storage = entry.storage();
+    key = entry.databaseKey();
+    log = stored == null ? null : new ChangeLog(storage.parts, id, stored.first());
+    changedAt = replaced == null ? entry.now() : replaced.changedAt;
+    undoableCommands = replaced == null ? 0 : UNDOABLE_COMMANDS;
     ring.older = ring;
     ring.newer = ring;
   }
 
-  /// Returns the heap in use, without the content of pages.
   long heapBytes() {
-    return heapBytes;
-  }
-
-  boolean hasLog() {
-    return log != null;
-  }
-
-  boolean isDirty(long page) {
-    return dirty.containsKey(spread(page));
+    return OVERHEAD + key.key().length + pageBytes;
   }
 
   boolean isSaved() {
@@ -100,125 +87,125 @@ final class LiveValue {
     return log == null ? null : log.position();
   }
 
-  boolean isAt(ChangeLog.Position stored) {
-    return isSaved() && log != null && log.isAt(stored);
-  }
-
-  boolean precedes(ChangeLog.Position stored) {
-    return isSaved() && log != null && log.precedes(stored);
-  }
-
-  /// Reads the log up to a stored position.
-  ///
-  /// @param memory receives [#heapBytes] as it grows, and may throw
-  void follow(ChangeLog.Position stored, LongConsumer memory) {
-    beginChange();
-    requireNonNull(log)
-        .follow(
-            stored,
-            edits -> {
-              replay(edits);
-              memory.accept(heapBytes);
-            });
-    unsaved = false;
-  }
-
-  /// Undoes the edits of commands whose writes were discarded, as on a full disk. Returns false if
-  /// they wrote back a page or a segment; this object is then of no further use.
-  boolean undo(ChangeLog.Position stored) {
-    ByteBuffer edits =
-        log == null || unsaved || epoch == storage.live.view.epoch()
-            ? null
-            : log.editsAfter(stored);
-    if (edits == null) {
+  /// Brings this object to the position in the key's record. Returns false if that takes a new one.
+  boolean moveTo(ChangeLog.@Nullable Position stored) {
+    if (log == null || stored == null) {
+      return !unsaved && log == null && stored == null;
+    }
+    if (!unsaved && log.position().matches(stored)) {
+      return true;
+    }
+    if (!unsaved && log.precedes(stored)) {
+      follow(stored);
+      return true;
+    }
+    if (before == null
+        || before.epoch == storage.view.epoch()
+        || !before.position.matches(stored)) {
       return false;
     }
-    beginChange();
-    for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
-      if (edit.isStored()) {
-        return false;
-      }
-    }
-    for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
-      Dirty state = requireNonNull(dirty.get(spread(edit.page())));
-      resident.evict(state);
-      state.dropLast(edit.encoded().remaining());
-      if (state.length() == 0) {
-        remove(state.number);
-      }
-    }
-    requireNonNull(log).rewind(stored);
+    before.contents.forEach(Page::restore);
+    log.rewind(stored);
+    before = null;
     unsaved = false;
+    undoableCommands = UNDOABLE_COMMANDS;
     return true;
+  }
+
+  /// Reads the log up to a stored position. Pages that are not in memory are not read.
+  void follow(ChangeLog.Position stored) {
+    beginChange();
+    before = null;
+    requireNonNull(log).follow(stored, this::replay);
+    unsaved = false;
   }
 
   private void replay(ByteBuffer edits) {
     for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
+      Page page = dirty.get(spread(edit.page()));
       if (edit.isStored()) {
         remove(edit.page());
-      } else {
-        Dirty state = track(edit.page());
-        heapBytes -= state.capacity();
-        state.append(edit.encoded());
-        heapBytes += state.capacity();
-        if (state.page != null) {
-          edit.applyTo(state.page);
-        }
+        continue;
       }
+      if (page == null) {
+        page = trackWithoutContent(edit.page());
+      }
+      ByteBuffer encoded = edit.encoded();
+      page.loggedBytes += encoded.remaining();
+      if (page.edits == null) {
+        edit.applyTo(page);
+      } else {
+        page.edits.append(encoded);
+      }
+      charge(page);
     }
+    storage.live.replayMemory.accept(storage.live.heapBytesWith(this));
   }
 
   /// Returns a page, or null if the stored one is current.
   @Nullable Page page(long number) {
-    Dirty state = dirty.get(spread(number));
-    return state == null ? null : content(state);
+    Page page = dirty.get(spread(number));
+    return page == null || page.edits == null ? page : load(number, page.edits);
   }
 
-  private Page content(Dirty state) {
-    Page page = state.page;
-    state.used = true;
-    if (page == null) {
-      byte[] stored = storage.parts.getOnce(Bytes.ofLongs(id, state.number));
-      page = new Page(state.number, requireNonNull(stored, "missing page"));
-      for (Edits.Reader edit = new Edits.Reader(state.from(0)); edit.next(); ) {
-        edit.applyTo(page);
-      }
-      resident.keep(state, page);
+  /// Applies edits to the stored page, and keeps the result if there is memory for it.
+  private Page load(long number, Edits edits) {
+    byte[] stored = storage.parts.getOnce(Bytes.ofLongs(id, number));
+    Page page = new Page(number, requireNonNull(stored, "missing page"));
+    Edits.Reader edit = new Edits.Reader(ByteBuffer.wrap(edits.array(), 0, edits.length()));
+    while (edit.next()) {
+      edit.applyTo(page);
+    }
+    if (storage.live.keepsPages(this)) {
+      track(page);
+      storage.live.count(this);
     }
     return page;
   }
 
-  /// Announces [Page#replace].
-  void replacing(Page page, int from, int to, byte[][] items) {
+  /// See [Page#replace].
+  void replace(Page page, int from, int to, byte[][] items) {
     long bytes = 0;
     for (byte[] item : items) {
       bytes += item.length;
     }
-    Dirty state = beginEdit(page, bytes);
-    if (log != null && !state.unlogged) {
-      int start = log.tailBytes();
-      log.tail().replaced(page.number, from, to, items);
-      remember(state, log.tail(), start);
+    Page tracked = beginEdit(page, bytes);
+    if (!tracked.unlogged) {
+      logged(tracked, tail().replaced(page.number, from, to, items));
     }
+    page.replace(from, to, items);
+    charge(tracked);
   }
 
-  /// Announces [Page#add].
-  void adding(Page page, int position, long amount) {
-    Dirty state = beginEdit(page, 0);
-    if (log != null && !state.unlogged) {
-      int start = log.tailBytes();
-      log.tail().added(page.number, position, amount);
-      remember(state, log.tail(), start);
+  /// See [Page#add].
+  void add(Page page, int position, long amount) {
+    Page tracked = beginEdit(page, 0);
+    if (!tracked.unlogged) {
+      logged(tracked, tail().added(page.number, position, amount));
     }
+    page.add(position, amount);
   }
 
-  /// Announces [Page#overwrite].
-  void overwriting(Page page, int position, byte[] data) {
-    Dirty state = beginEdit(page, data.length);
-    if (log != null && !state.unlogged) {
-      int start = log.tailBytes();
-      log.tail().overwritten(page.number, position, data);
-      remember(state, log.tail(), start);
+  /// See [Page#overwrite].
+  void overwrite(Page page, int position, byte[] data) {
+    Page tracked = beginEdit(page, data.length);
+    if (!tracked.unlogged) {
+      logged(tracked, tail().overwritten(page.number, position, data));
+    }
+    page.overwrite(position, data);
+  }
+
+  private Edits tail() {
+    return requireNonNull(log).tail();
+  }
+
+  /// Notes the edit at the end of the log.
+  private void logged(Page page, int bytes) {
+    page.loggedBytes += bytes;
+    if (page.edits != null) {
+      page.edits.append(ByteBuffer.wrap(tail().array(), tail().length() - bytes, bytes));
+      charge(page);
+      before = null;
     }
   }
 
@@ -226,46 +213,61 @@ final class LiveValue {
     if (!unsaved) {
       unsaved = true;
       savedPages = dirty.size();
-      epoch = storage.live.view.epoch();
+      before = null;
       if (log != null) {
-        storage.live.view.proceed();
+        storage.view.proceed();
+        if (undoableCommands > 0) {
+          undoableCommands--;
+          before = new Before(log.position(), storage.view.epoch(), new IdentityHashMap<>());
+        }
       }
     }
   }
 
-  private Dirty beginEdit(Page page, long editBytes) {
+  /// Returns the object that tracks a page: the page itself, or one without content if memory is
+  /// short.
+  private Page beginEdit(Page page, long editBytes) {
     beginChange();
-    Dirty state = page.dirty;
-    if (state == null || state.newer == null) {
-      state = track(page.number);
-      page.dirty = state;
-    }
-    if (state.unlogged
-        || log == null
+    Page tracked = page.newer != null ? page : admit(page);
+    if (log == null
+        || tracked.unlogged
         || storage.tuning.exceeds(
-            Threshold.LOGGED_PAGE_BYTES, editBytes + page.length() + state.length())) {
-      hold(state, page);
-    } else {
-      if (state.length() == 0) {
-        storage.allowance.charge(DIRTY_OVERHEAD);
-      }
-      resident.keep(state, page);
+            Threshold.LOGGED_PAGE_BYTES, editBytes + page.length() + tracked.loggedBytes)) {
+      put(page);
+      return page;
     }
-    return state;
+    if (before != null) {
+      before.contents.computeIfAbsent(page, Page::bytes);
+    }
+    return tracked;
+  }
+
+  private Page admit(Page page) {
+    storage.allowance.charge(PAGE_OVERHEAD);
+    if (log == null
+        && storage.tuning.exceeds(Threshold.COLD_REWRITES, ++rewrites)
+        && storage.tuning.allows(Shortcut.CHANGE_LOG)) {
+      storage.view.proceed();
+      log = new ChangeLog(storage.parts, id, 0);
+    }
+    Page known = dirty.get(spread(page.number));
+    if (log != null && (known == null || known.edits != null) && !storage.live.keepsPages(this)) {
+      return known != null ? known : trackWithoutContent(page.number);
+    }
+    track(page);
+    return page;
   }
 
   /// Adds or replaces a whole page.
   void put(Page page) {
     beginChange();
-    hold(track(page.number), page);
-  }
-
-  private void hold(Dirty state, Page page) {
-    state.page = page;
-    if (!state.unlogged) {
-      resident.remove(state);
-      state.unlogged = true;
-      unlogged.add(state);
+    if (page.newer == null) {
+      track(page);
+    }
+    if (!page.unlogged) {
+      page.unlogged = true;
+      unlogged.add(page);
+      before = null;
       storage.allowance.charge(storage.tuning.get(Threshold.PAGE_BYTES));
     }
   }
@@ -275,30 +277,50 @@ final class LiveValue {
     return number * 0x9E3779B97F4A7C15L;
   }
 
-  private Dirty track(long number) {
-    Dirty state = dirty.get(spread(number));
-    if (state == null) {
-      state = new Dirty(number, log == null ? 0 : log.last());
-      dirty.put(spread(number), state);
-      state.older = ring.older;
-      state.newer = ring;
-      requireNonNull(ring.older).newer = state;
-      ring.older = state;
-      heapBytes += DIRTY_OVERHEAD;
+  /// Makes a page dirty, or puts it in the place of another object with its number.
+  private void track(Page page) {
+    Page old = dirty.put(spread(page.number), page);
+    Page next = old == null ? ring : old;
+    page.firstSegment = old != null ? old.firstSegment : log == null ? 0 : log.last();
+    page.loggedBytes = old == null ? 0 : old.loggedBytes;
+    page.older = next.older;
+    page.newer = next;
+    requireNonNull(next.older).newer = page;
+    next.older = page;
+    charge(page);
+    if (old != null) {
+      unlink(old);
     }
-    return state;
   }
 
-  private void remember(Dirty state, Edits tail, int start) {
-    heapBytes -= state.capacity();
-    state.append(tail, start);
-    heapBytes += state.capacity();
+  private Page trackWithoutContent(long number) {
+    Page page = new Page(number, Bytes.EMPTY);
+    page.edits = new Edits();
+    track(page);
+    return page;
+  }
+
+  private void charge(Page page) {
+    int bytes = PAGE_OVERHEAD + (page.edits == null ? page.bytes : page.edits.array()).length;
+    pageBytes += bytes - page.chargedBytes;
+    page.chargedBytes = bytes;
+  }
+
+  private void unlink(Page page) {
+    requireNonNull(page.older).newer = page.newer;
+    requireNonNull(page.newer).older = page.older;
+    page.older = null;
+    page.newer = null;
+    page.unlogged = false;
+    pageBytes -= page.chargedBytes;
+    page.chargedBytes = 0;
   }
 
   /// Drops the changes of a page that the caller writes or deletes.
   void forget(long number) {
-    if (isDirty(number)) {
+    if (dirty.containsKey(spread(number))) {
       beginChange();
+      before = null;
       if (remove(number) && log != null) {
         log.tail().stored(number);
       }
@@ -307,33 +329,24 @@ final class LiveValue {
 
   /// Returns whether the log has edits of the page.
   private boolean remove(long number) {
-    Dirty state = dirty.remove(spread(number));
-    if (state == null) {
-      return false;
+    Page page = dirty.remove(spread(number));
+    if (page != null) {
+      unlink(page);
     }
-    requireNonNull(state.older).newer = state.newer;
-    requireNonNull(state.newer).older = state.older;
-    state.older = null;
-    state.newer = null;
-    resident.remove(state);
-    state.unlogged = false;
-    heapBytes -= DIRTY_OVERHEAD + state.capacity();
-    return state.length() > 0;
+    return page != null && page.loggedBytes > 0;
   }
 
-  private void writeBack(Dirty state) {
-    storage.parts.put(Bytes.ofLongs(id, state.number), content(state).bytes());
-    forget(state.number);
+  private void writeBack(Page page) {
+    storage.parts.put(Bytes.ofLongs(id, page.number), requireNonNull(page(page.number)).bytes());
+    forget(page.number);
   }
 
-  private Dirty oldest() {
+  private Page oldest() {
     return requireNonNull(ring.newer);
   }
 
   /// Stores the command's changes. The caller stores the [#position].
-  ///
-  /// @param logBytesMax the size of the log above which its oldest pages are written back
-  void save(long logBytesMax) {
+  void save() {
     for (int i = 0; i < unlogged.size(); i++) {
       if (unlogged.get(i).unlogged) {
         writeBack(unlogged.get(i));
@@ -343,7 +356,7 @@ final class LiveValue {
     if (log != null) {
       // More than the command has added, so that a full log shrinks.
       int quota = 2 + Math.max(0, dirty.size() - savedPages) + log.tailBytes() / QUOTA_BYTES;
-      for (; truncate(log) && quota > 0 && isFull(log, logBytesMax); quota--) {
+      for (; truncate(log) && quota > 0 && isFull(log); quota--) {
         writeBack(oldest());
       }
       if (storage.tuning.exceeds(Threshold.LOG_TAIL_BYTES, log.tailBytes())) {
@@ -353,21 +366,25 @@ final class LiveValue {
     unsaved = false;
   }
 
-  /// Deletes the segments that no page needs, and returns whether any remain.
+  /// Deletes the segments that no page needs, and returns whether any page is dirty.
   private boolean truncate(ChangeLog changes) {
-    if (changes.segmentBytes() > 0) {
-      changes.truncate(dirty.isEmpty() ? changes.last() : oldest().firstSegment);
+    long bytes = changes.segmentBytes();
+    changes.truncate(dirty.isEmpty() ? changes.last() : oldest().firstSegment);
+    if (bytes != changes.segmentBytes()) {
+      before = null;
     }
-    return changes.segmentBytes() > 0;
+    return !dirty.isEmpty();
   }
 
-  private boolean isFull(ChangeLog changes, long bytesMax) {
-    return changes.segmentBytes() > bytesMax
+  private boolean isFull(ChangeLog changes) {
+    return storage.live.isFull(this)
+        || changes.segmentBytes() > storage.live.logBytesMax()
         || storage.tuning.exceeds(
             Threshold.LOG_BYTES_PER_PAGE, changes.segmentBytes() / dirty.size());
   }
 
   private void emptyTail(ChangeLog changes) {
+    before = null;
     if (storage.tuning.exceeds(Threshold.CHECKPOINT_PAGES, dirty.size())) {
       changes.storeTail();
     } else {
@@ -378,13 +395,10 @@ final class LiveValue {
     }
   }
 
-  void startLog() {
-    log = new ChangeLog(storage.parts, id, 0);
-  }
-
   /// Writes back up to `count` pages, and deletes the log after the last.
   void checkpoint(int count) {
     beginChange();
+    before = null;
     for (int i = 0; i < count && !dirty.isEmpty(); i++) {
       writeBack(oldest());
     }
@@ -392,11 +406,6 @@ final class LiveValue {
       requireNonNull(log).clear();
       log = null;
     }
-    save(Long.MAX_VALUE);
-  }
-
-  /// Evicts all pages.
-  void release() {
-    dirty.values().forEach(resident::evict);
+    save();
   }
 }

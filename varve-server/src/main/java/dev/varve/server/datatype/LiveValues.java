@@ -1,71 +1,48 @@
 package dev.varve.server.datatype;
 
-import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
-import dev.varve.server.writepath.View;
-import java.util.ArrayList;
+import dev.varve.server.tuning.Tuning;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Decides which values are hot, keeps each one's [LiveValue] between commands, and limits their
-/// memory.
+/// Keeps the [LiveValue] of each value whose pages were changed lately, and limits their memory.
 ///
 /// Everything here can be derived from the tables, and is checked against the key's record before
 /// use. A rollback, a failed commit or a new leader therefore has nothing to invalidate.
 final class LiveValues {
   private static final int VALUES_MAX = 8192;
-  private static final int STATE_OVERHEAD = 192;
-
-  /// Includes the tail of the value's log.
-  private static final int VALUE_OVERHEAD = 2048;
 
   // One step of maintenance writes back this many pages of each of this many values.
   private static final int STEP_PAGES = 32;
   private static final int STEP_VALUES = 4;
 
-  /// A value whose pages were changed lately.
-  private static final class State {
-    final long id;
-    DatabaseKey key;
-    @Nullable LiveValue value;
-    long heapBytes;
-    long rewrites;
-    long changedAt;
-
-    State(long id, Entry entry) {
-      this.id = id;
-      key = entry.databaseKey();
-      changedAt = entry.now();
-    }
-  }
-
-  final View view;
-  final ResidentPages pages;
-
   /// Receives the heap that replayed logs take, as it grows. It may refuse by throwing.
   LongConsumer replayMemory = _ -> {};
 
+  private final Tuning tuning;
+
   /// By value id, least recently used first.
-  private final SequencedMap<Long, State> states = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<Long, LiveValue> values = new LinkedHashMap<>(16, 0.75f, true);
 
   private long logBytesMax = 4 << 20;
-  private long heapBytesMax = 64 << 20;
+  private long heapBytesMax = Math.min(192 << 20, Runtime.getRuntime().maxMemory() / 16);
   private long heapBytes;
 
-  LiveValues(View view) {
-    this.view = view;
-    pages = new ResidentPages(view.tuning());
-    limit(logBytesMax, Runtime.getRuntime().maxMemory() / 16);
+  LiveValues(Tuning tuning) {
+    this.tuning = tuning;
   }
 
   /// Lowers the limits on the stored bytes of one log, and on the heap of all live values.
   void limit(long logBytes, long totalBytes) {
     logBytesMax = Math.min(logBytesMax, logBytes);
-    heapBytesMax = Math.min(heapBytesMax, totalBytes / 3);
-    pages.lowerLimit(totalBytes / 3 * 2);
+    heapBytesMax = Math.min(heapBytesMax, totalBytes);
+  }
+
+  long logBytesMax() {
+    return logBytesMax;
   }
 
   long heapBytesMax() {
@@ -73,122 +50,111 @@ final class LiveValues {
   }
 
   long heapBytes() {
-    return heapBytes + pages.bytes();
+    return heapBytes;
   }
 
-  /// Returns the live form of a value whose record has a log.
-  LiveValue open(Entry entry, long id, ChangeLog.Position stored) {
-    State state = state(entry, id);
-    LiveValue value = state.value;
-    if (value != null && (value.isAt(stored) || value.undo(stored))) {
-      return value;
+  /// Returns [#heapBytes] with the current size of a value that is in use.
+  long heapBytesWith(LiveValue value) {
+    return heapBytes - value.countedBytes + value.heapBytes();
+  }
+
+  /// Returns whether another dirty page may keep its content. The last third of the memory is for
+  /// edits.
+  boolean keepsPages(LiveValue inUse) {
+    long bytes = heapBytesWith(inUse);
+    return bytes < heapBytesMax / 3 * 2 && !tuning.exceeds(Threshold.RESIDENT_PAGE_BYTES, bytes);
+  }
+
+  /// Returns whether commands must write dirty pages back.
+  boolean isFull(LiveValue inUse) {
+    return heapBytesWith(inUse) > heapBytesMax;
+  }
+
+  /// Returns the live form of a value whose record has this log, or none.
+  LiveValue open(Entry entry, long id, ChangeLog.@Nullable Position stored) {
+    LiveValue value = values.get(id);
+    if (value == null || !value.moveTo(stored)) {
+      drop(id);
+      value = new LiveValue(entry, id, stored, value);
+      if (stored != null) {
+        value.follow(stored);
+      }
+      keep(value);
     }
-    if (value == null || !value.precedes(stored)) {
-      Storage storage = entry.storage();
-      value = new LiveValue(storage, id, new ChangeLog(storage.parts, id, stored.first()));
-      update(state, null);
-    }
-    long others = heapBytes - state.heapBytes;
-    value.follow(stored, bytes -> replayMemory.accept(others + bytes));
-    update(state, value);
+    count(value);
     return value;
   }
 
-  /// Counts a page that a cold value is about to rewrite, and gives the value a log once it is hot.
-  void countRewrite(Entry entry, long id, LiveValue value) {
-    State state = state(entry, id);
-    state.changedAt = entry.now();
-    state.rewrites++;
-    if (heapBytes < heapBytesMax / 2
-        && view.tuning().exceeds(Threshold.COLD_REWRITES, state.rewrites)
-        && view.tuning().allows(Shortcut.CHANGE_LOG)) {
-      view.proceed();
-      value.startLog();
-    }
-    update(state, value.hasLog() ? value : null);
-  }
-
   /// Stores a command's changes of a value.
-  void save(Entry entry, long id, LiveValue value) {
-    value.save(heapBytes > heapBytesMax ? 0 : logBytesMax);
-    if (value.hasLog()) {
-      State state = state(entry, id);
-      state.changedAt = entry.now();
-      update(state, value);
+  void save(LiveValue value, long now) {
+    value.save();
+    value.changedAt = now;
+    if (value.countedBytes == 0) {
+      keep(value);
     }
+    count(value);
   }
 
   /// Follows a value with a log to its new key, so that [#maintain] finds it.
-  void moved(Entry entry, long id) {
-    State state = state(entry, id);
-    state.key = entry.databaseKey();
-    update(state, state.value);
+  void moved(Entry entry, long id, ChangeLog.Position stored) {
+    LiveValue value = values.get(id);
+    if (value == null) {
+      keep(new LiveValue(entry, id, stored, null));
+    } else {
+      value.key = entry.databaseKey();
+    }
   }
 
-  private State state(Entry entry, long id) {
-    State state = states.get(id);
-    if (state == null) {
-      while (states.size() >= VALUES_MAX || heapBytes > 2 * heapBytesMax) {
-        drop(states.firstEntry().getKey());
-      }
-      state = new State(id, entry);
-      states.put(id, state);
+  /// Adds a value. A quarter of the memory may go to values that have no dirty pages.
+  private void keep(LiveValue value) {
+    drop(value.id);
+    long countMax = Math.clamp(heapBytesMax / 4 / LiveValue.OVERHEAD, 1, VALUES_MAX);
+    while (values.size() >= countMax || heapBytes > 2 * heapBytesMax) {
+      drop(values.firstEntry().getKey());
     }
-    return state;
+    values.put(value.id, value);
+    value.countedBytes = value.heapBytes();
+    heapBytes += value.countedBytes;
   }
 
-  private void update(State state, @Nullable LiveValue value) {
-    if (state.value != null && state.value != value) {
-      state.value.release();
+  /// Updates [#heapBytes], unless the value was dropped while in use.
+  void count(LiveValue value) {
+    if (value.countedBytes > 0) {
+      heapBytes = heapBytesWith(value);
+      value.countedBytes = value.heapBytes();
     }
-    state.value = value;
-    heapBytes -= state.heapBytes;
-    state.heapBytes =
-        (value == null ? 0 : VALUE_OVERHEAD + value.heapBytes())
-            + STATE_OVERHEAD
-            + state.key.key().length;
-    heapBytes += state.heapBytes;
   }
 
   /// Frees a value's memory. Its log stays, and is replayed if the value is used again.
   void drop(long id) {
-    State state = states.remove(id);
-    if (state != null) {
-      update(state, null);
-      heapBytes -= state.heapBytes;
+    LiveValue value = values.remove(id);
+    if (value != null) {
+      heapBytes -= value.countedBytes;
+      value.countedBytes = 0;
     }
   }
 
   /// Writes back some pages of idle values. Returns whether more may remain.
   boolean maintain(Databases databases) {
-    List<State> due = new ArrayList<>();
-    for (State state : states.values()) {
-      long idle = Math.abs(databases.now() - state.changedAt);
-      if (idle >= view.tuning().get(Threshold.IDLE_VALUE_MILLIS)
-          && !databases.reserved.test(state.key.key())) {
-        due.add(state);
-      }
-    }
+    long idleMillis = tuning.get(Threshold.IDLE_VALUE_MILLIS);
+    List<LiveValue> due =
+        values.values().stream()
+            .filter(value -> Math.abs(databases.now() - value.changedAt) >= idleMillis)
+            .filter(value -> !databases.reserved.test(value.key.key()))
+            .toList();
     int written = 0;
-    for (State state : due) {
-      if (state.rewrites > 0 && state.value == null) {
-        drop(state.id);
+    for (LiveValue value : due) {
+      if (value.position() == null) {
+        drop(value.id);
       } else if (written++ < STEP_VALUES) {
         databases.begin(databases.now());
-        writeBack(state, databases.entry(state.key));
+        Entry entry = databases.entry(value.key);
+        if (entry.parts().id() != value.id || !entry.checkpoint(STEP_PAGES)) {
+          assert tuning.marks.hit(Threshold.IDLE_VALUE_MILLIS);
+          drop(value.id);
+        }
       }
     }
     return written > 0;
-  }
-
-  private void writeBack(State state, Entry entry) {
-    if (entry.parts().id() != state.id) {
-      drop(state.id);
-    } else if (entry.checkpoint(STEP_PAGES)) {
-      update(state, state.value);
-    } else {
-      assert view.tuning().marks.hit(Threshold.IDLE_VALUE_MILLIS);
-      drop(state.id);
-    }
   }
 }

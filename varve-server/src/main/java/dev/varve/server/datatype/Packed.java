@@ -108,8 +108,10 @@ public sealed class Packed permits Page {
 
   /// Returns the first eight bytes of a range, padded with zeros.
   private static long head(byte[] array, int from, int to) {
-    if (to - from >= Long.BYTES) {
-      return Bytes.longAt(array, from);
+    if (from + Long.BYTES <= array.length) {
+      // Two shifts, because one of 64 bits would have no effect.
+      int half = 4 * Math.min(to - from, Long.BYTES);
+      return Bytes.longAt(array, from) & ~(-1L >>> half >>> half);
     }
     long head = 0;
     for (int at = from; at < to; at++) {

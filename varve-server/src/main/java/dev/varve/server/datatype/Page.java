@@ -16,8 +16,24 @@ final class Page extends Packed {
   private int length;
   private boolean shared = true;
 
-  /// The state under which a [LiveValue] last tracked this object. It may have been stored since.
-  LiveValue.@Nullable Dirty dirty;
+  // The rest belongs to the LiveValue in which the page is dirty.
+
+  /// The neighbors in the order of the first edits, or null unless the page is dirty.
+  @Nullable Page older;
+
+  @Nullable Page newer;
+
+  /// The segment of the log that has the page's first edit.
+  long firstSegment;
+
+  int loggedBytes;
+  int chargedBytes;
+
+  /// Whether the page has changes that are not logged, so that the command must write it back.
+  boolean unlogged;
+
+  /// Set if this object has no content, but stands for the stored page with these edits.
+  @Nullable Edits edits;
 
   @SuppressWarnings("UnusedVariable") // The compiler would drop loads whose results are unused.
   private int prefetched;
@@ -34,7 +50,7 @@ final class Page extends Packed {
 
   /// Loads the page into the processor's cache. A search would wait for one line after the other.
   void prefetch() {
-    int sum = dirty == null ? 0 : dirty.touch();
+    int sum = 0;
     for (int at = 0; at < Math.min(length, 32 * LINE_BYTES); at += LINE_BYTES) {
       sum += bytes[at];
     }
@@ -51,15 +67,24 @@ final class Page extends Packed {
     return bytes;
   }
 
+  /// Returns to an earlier result of [#bytes].
+  void restore(byte[] earlier) {
+    bytes = earlier;
+    length = earlier.length;
+    shared = true;
+  }
+
   /// Like [#splice], in place.
   void replace(int from, int to, byte[]... items) {
     length = splicedLength(from, to, items);
-    // Most pages that are changed once are not changed again before they are stored.
-    byte[] target =
-        shared ? new byte[length] : length > bytes.length ? new byte[length + SPARE_BYTES] : bytes;
+    // A page without a log is usually stored before its next change.
+    int spare = shared && loggedBytes == 0 ? 0 : SPARE_BYTES;
+    byte[] target = shared || length > bytes.length ? new byte[length + spare] : bytes;
     spliceInto(target, from, to, items);
-    bytes = target;
-    shared = false;
+    if (target != bytes) {
+      bytes = target;
+      shared = false;
+    }
     assert length == start(size()) : "an array of " + start(size()) + " bytes has " + length;
   }
 

@@ -91,7 +91,7 @@ public final class Parts {
 
   private LiveValue live() {
     if (live == null) {
-      live = log == null ? new LiveValue(storage, id, null) : storage.live.open(entry, id, log);
+      live = storage.live.open(entry, id, log);
     }
     return live;
   }
@@ -126,34 +126,27 @@ public final class Parts {
     return page;
   }
 
-  private LiveValue changing(Page page) {
-    LiveValue value = live();
-    if (!value.hasLog() && !value.isDirty(page.number)) {
-      storage.live.countRewrite(entry, id, value);
-    }
-    return value;
-  }
-
   /// See [Page#replace].
   void replace(Page page, int from, int to, byte[]... items) {
-    if (page.number != Page.ROOT) {
-      changing(page).replacing(page, from, to, items);
+    if (page.number == Page.ROOT) {
+      page.replace(from, to, items);
+    } else {
+      live().replace(page, from, to, items);
     }
-    page.replace(from, to, items);
   }
 
   /// See [Page#add].
   void add(Page page, int position, long amount) {
-    if (page.number != Page.ROOT) {
-      changing(page).adding(page, position, amount);
+    if (page.number == Page.ROOT) {
+      page.add(position, amount);
+    } else {
+      live().add(page, position, amount);
     }
-    page.add(position, amount);
   }
 
   /// See [Page#overwrite].
   void overwrite(Page page, int position, byte[] data) {
-    changing(page).overwriting(page, position, data);
-    page.overwrite(position, data);
+    live().overwrite(page, position, data);
   }
 
   public Page putPage(long number, Packed content) {
@@ -178,7 +171,7 @@ public final class Parts {
   /// Stores the changes of pages. The caller stores [#log] in the key's record.
   void flush() {
     if (live != null && !live.isSaved()) {
-      storage.live.save(entry, id, live);
+      storage.live.save(live, entry.now());
       log = live.position();
       loaded = null;
     }
@@ -187,13 +180,14 @@ public final class Parts {
   /// See [LiveValue#checkpoint].
   void checkpoint(int pages) {
     live().checkpoint(pages);
+    storage.live.count(live());
     log = live().position();
   }
 
   /// Returns these parts, which must be saved, as those of another key.
   Parts moveTo(Entry target) {
     if (log != null) {
-      storage.live.moved(target, id);
+      storage.live.moved(target, id, log);
     }
     return new Parts(target, id, lastNumber, log);
   }

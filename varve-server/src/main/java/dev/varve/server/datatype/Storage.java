@@ -27,6 +27,7 @@ final class Storage {
   final ObservedTable parts;
   final Table expiry;
   final Table state;
+  final View view;
   final Allowance allowance;
   final Tuning tuning;
   final LiveValues live;
@@ -40,7 +41,8 @@ final class Storage {
   Storage(View view, Allowance allowance) {
     this.allowance = allowance;
     tuning = view.tuning();
-    live = new LiveValues(view);
+    this.view = view;
+    live = new LiveValues(tuning);
     KeyspaceOptions lsm = KeyspaceOptions.of(EngineKind.LSM);
     keys = new ObservedTable(view.table("keys", lsm));
     parts = new ObservedTable(view.table("parts", lsm));

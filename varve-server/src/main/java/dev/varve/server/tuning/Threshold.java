@@ -34,7 +34,7 @@ public enum Threshold {
   LOGGED_PAGE_BYTES(6144, 0),
   /// The bytes of a hot tree's root that its key's record holds.
   LIVE_ROOT_BYTES(128, 0),
-  /// The bytes of dirty pages that stay in memory.
+  /// The heap of all live values, above which a dirty page keeps only its edits.
   RESIDENT_PAGE_BYTES(128 << 20, 0),
   /// The entries that one step of expiry or cleanup removes.
   CLEANUP_STEP(512, 1),

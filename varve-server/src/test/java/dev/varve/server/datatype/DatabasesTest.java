@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -318,13 +319,13 @@ class DatabasesTest {
     edits.added(40, 300, -1);
     edits.overwritten(0, 4, new byte[] {9});
     edits.stored(1);
-    ChangeLog.Position log = new ChangeLog.Position(3, 4, 5, edits.from(0));
+    ChangeLog.Position log = new ChangeLog.Position(3, 4, 5, edits.array(), 0, edits.length());
     byte[] record = new Header(Type.LIST, 0, Header.FieldTimes.NONE, 1, 2, log).encode(new byte[0]);
     String numbers = HexFormat.of().formatHex(Bytes.ofLongs(1, 2, 3, 4, 5));
     assertEquals(
         "a2" + numbers + "00000011" + "05020301020708" + "a201ac0201" + "03040109" + "04",
         HexFormat.of().formatHex(record));
-    assertEquals(log, Header.of(record).log());
+    assertArrayEquals(record, Header.of(record).encode(new byte[0]));
   }
 
   @ParameterizedTest
