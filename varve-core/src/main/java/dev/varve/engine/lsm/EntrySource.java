@@ -1,6 +1,5 @@
 package dev.varve.engine.lsm;
 
-import dev.varve.base.Bytes;
 import dev.varve.engine.lsm.memtable.Coverage;
 import dev.varve.engine.lsm.sstable.Stamp;
 import java.io.IOException;
@@ -66,11 +65,6 @@ abstract class EntrySource implements AutoCloseable {
 
   /// Prefetches the values of the next few entries.
   void fetchValues() {}
-
-  /// Returns the [Bytes#signedHead] of the key.
-  final long head() {
-    return Bytes.signedHead(keyArray, keyOffset, keyLength);
-  }
 
   final long sequence() {
     return Stamp.sequence(stamp);

@@ -80,8 +80,7 @@ final class MergingCursor implements EngineCursor {
     this.deleted = deleted;
     this.from = range.from();
     this.to = range.to();
-    this.fromHead = head(from);
-    this.toHead = head(to);
+
     this.sequence = sequence;
     this.name = name;
     this.files = state.files();
@@ -99,7 +98,9 @@ final class MergingCursor implements EngineCursor {
       hasRanges |= run.hasRanges();
       sources[count++] = new SstableSource(run, range, sequence);
     }
-    this.queue = new SourceQueue(sources, count);
+    this.queue = new SourceQueue(sources, count, from, to);
+    this.fromHead = head(from);
+    this.toHead = head(to);
   }
 
   /// Returns whether the cursor is open, and a flush or compaction has replaced its files.
@@ -107,8 +108,8 @@ final class MergingCursor implements EngineCursor {
     return now.files() != files && !closed;
   }
 
-  private static long head(byte @Nullable [] key) {
-    return key == null ? 0 : Bytes.signedHead(key, 0, key.length);
+  private long head(byte @Nullable [] key) {
+    return key == null ? 0 : queue.head(key, 0, key.length);
   }
 
   private void add(Memtable memtable) {

@@ -14,13 +14,20 @@ final class SourceQueue {
    * I1: sources are ordered by key in the direction of the scan. For equal keys, deferred sources
    *     come first, then higher sequence numbers. A caller that resolves the first source therefore
    *     meets each key's newest entry before the others.
-   * I2: `heads` holds the first eight bytes of each key, as numbers in the order of the scan. Unused
-   *     places hold EXHAUSTED, and there are always at least three places. */
+   * I2: `heads` holds the head of each key, as a number in the order of the scan. Unused places hold
+   *     EXHAUSTED, and there are always at least three places. */
 
   private static final long EXHAUSTED = Long.MAX_VALUE;
   private static final int PLACES_MIN = 3;
+  private static final byte[] NO_PREFIX = {};
+
+  /// A shorter prefix leaves enough of a key's first eight bytes to tell most keys apart.
+  private static final int PREFIX_BYTES_MIN = 6;
 
   private final EntrySource[] sources;
+
+  /// The start that all keys of the scan's range share, if it is long, and otherwise empty.
+  private final byte[] prefix;
 
   /** Indexes into {@code sources}: storing references would cost a write barrier per entry. */
   private final int[] order;
@@ -32,10 +39,38 @@ final class SourceQueue {
   private int direction = 1;
 
   /// Creates an empty queue over the first `capacity` of `sources`.
-  SourceQueue(EntrySource[] sources, int capacity) {
+  SourceQueue(EntrySource[] sources, int capacity, byte @Nullable [] from, byte @Nullable [] to) {
     this.sources = sources;
+    int shared = from == null || to == null ? 0 : sharedBytes(from, to);
+    this.prefix =
+        from == null || shared < PREFIX_BYTES_MIN ? NO_PREFIX : Arrays.copyOf(from, shared);
     this.order = new int[Math.max(PLACES_MIN, capacity)];
     this.heads = new long[order.length];
+  }
+
+  private static int sharedBytes(byte[] from, byte[] to) {
+    int at = Math.max(0, Arrays.mismatch(from, to));
+    boolean endsAfterPrefix =
+        at < from.length && at == to.length - 1 && to[at] == (byte) (from[at] + 1);
+    return endsAfterPrefix ? at + 1 : at;
+  }
+
+  /// Returns a number that does not fall as keys rise: the eight bytes after the range's prefix, as
+  /// a [Bytes#signedHead].
+  long head(byte[] key, int offset, int length) {
+    int skipped = prefix.length;
+    int side =
+        skipped == 0
+            ? 0
+            : Bytes.compare(key, offset, Math.min(length, skipped), prefix, 0, skipped);
+    if (side != 0) {
+      return side < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
+    }
+    return Bytes.signedHead(key, offset + skipped, length - skipped);
+  }
+
+  private long orderedHead(EntrySource source) {
+    return inOrder(head(source.keyArray, source.keyOffset, source.keyLength));
   }
 
   /// Removes all sources and sets the direction.
@@ -61,7 +96,7 @@ final class SourceQueue {
     if (!source.valid) {
       return;
     }
-    long head = inOrder(source.head());
+    long head = orderedHead(source);
     int at = count++;
     while (at > 0 && isBefore(head, source, at - 1)) {
       order[at] = order[at - 1];
@@ -72,7 +107,7 @@ final class SourceQueue {
     heads[at] = head;
   }
 
-  /// Converts a [Bytes#signedHead] to the order of the scan, or back.
+  /// Converts a [#head] to the order of the scan, or back.
   long inOrder(long head) {
     return head ^ (direction >> 1);
   }
@@ -99,7 +134,7 @@ final class SourceQueue {
     return heads[0] < limit;
   }
 
-  /// Compares the nearest key with another, of which `head` is the [Bytes#signedHead].
+  /// Compares the nearest key with another, of which `head` is the [#head].
   int compareFirst(byte[] bound, long head) {
     long own = inOrder(heads[0]);
     if (own != head) {
@@ -144,7 +179,7 @@ final class SourceQueue {
     if (second == heads[0] || !source.stepInBlock(direction)) {
       return false;
     }
-    long head = inOrder(source.head());
+    long head = orderedHead(source);
     if (head == second || head >= heads[2]) {
       settle(0, true);
       return true;
@@ -173,7 +208,7 @@ final class SourceQueue {
       return;
     }
     EntrySource source = sources[index];
-    long head = inOrder(source.head());
+    long head = orderedHead(source);
     while (at + 1 < count && !isBefore(head, source, at + 1)) {
       order[at] = order[at + 1];
       heads[at] = heads[at + 1];
