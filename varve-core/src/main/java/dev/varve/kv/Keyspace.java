@@ -181,7 +181,8 @@ public interface Keyspace extends KeyspaceView {
 
   /// Makes an `LSM` keyspace flush its memtable at this size, if that is less than its options
   /// allow. A caller that knows its data to be small can save memory this way, at the cost of more
-  /// flushes. The limit is not saved, is at least 64 KiB, and has no effect on other engines.
+  /// flushes. It then also flushes after 600,000 writes, which keeps recovery short. The limit is
+  /// not saved, is at least 64 KiB, and has no effect on other engines.
   default void limitWriteBuffer(ByteSize size) {}
 
   /// Returns the current statistics.

@@ -40,6 +40,9 @@ public final class Flusher {
   /** The catalog names a keyspace's first files after this part of the budget was written. */
   private static final int UNNAMED_SHIFT = 3;
 
+  /// With a large budget it names them sooner, since recovery replays all until then.
+  private static final long UNNAMED_BYTES_MAX = 16 << 20;
+
   private final StoreCore store;
   private final Log log;
   private final FailureLatch failure;
@@ -222,7 +225,8 @@ public final class Flusher {
     boolean due =
         through > flushedThrough && log.frees(through, catalog.newest().segments().firstNeeded());
     due |=
-        accepted - namedAt > store.budget().bytesMax() >> UNNAMED_SHIFT && hasUnnamedFiles(moment);
+        accepted - namedAt > Math.min(UNNAMED_BYTES_MAX, store.budget().bytesMax() >> UNNAMED_SHIFT)
+            && hasUnnamedFiles(moment);
     if (!due && !always) {
       return;
     }

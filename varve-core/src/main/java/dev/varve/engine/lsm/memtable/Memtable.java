@@ -158,6 +158,11 @@ public final class Memtable implements AutoCloseable {
     return arena.reusedBytes();
   }
 
+  /// Returns how many entries were written, including dropped revisions. For the writer.
+  public long writes() {
+    return figures.getPlain(ENTRIES);
+  }
+
   /// Implements [dev.varve.engine.Engine#prefetch].
   public boolean prefetch(KeyBatch keys) {
     return figures.getPlain(ENTRIES) >= PREFETCH_ENTRIES_MIN && tree.prefetch(keys);
