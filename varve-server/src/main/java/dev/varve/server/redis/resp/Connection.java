@@ -38,6 +38,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private static final int LINGER_SECONDS = 1;
   private static final int UNPARSED_MAX = 2;
 
+  /// Flow control is consulted again after this much input.
+  private static final int PARSED_BYTES_MAX = 16 << 10;
+
   /// The memory of a queued write besides its bytes.
   private static final int WRITE_OVERHEAD = 256;
 
@@ -45,7 +48,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final ServerStats stats;
   private final RequestParser parser;
   private final Round round;
-  private final byte[] scratch;
+
   private final ReplyEncoder encoder;
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
   private final CompressedInput readAhead = new CompressedInput();
@@ -71,8 +74,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     this.channel = channel;
     securing = channel.pipeline().get(SslHandler.class) != null;
     this.round = Round.of(service, channel.eventLoop());
-    this.scratch = round.scratch;
-    this.encoder = new ReplyEncoder(scratch, this::write);
+
+    this.encoder = new ReplyEncoder(round.scratch, this::write);
     this.stats = service.stats();
     this.parser = new RequestParser(service.config().number(Setting.MAX_REQUEST));
     this.lastWrite = channel.newSucceededFuture();
@@ -163,8 +166,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   /// Queues the requests at the start of `bytes`; before a login, only the first.
   private void parse(ByteBuf bytes) {
     boolean loggedIn = session.isLoggedIn();
-    ByteBuffer input = ByteBuffer.wrap(scratch, 0, Math.min(scratch.length, bytes.readableBytes()));
-    bytes.getBytes(bytes.readerIndex(), scratch, 0, input.limit());
+    ByteBuffer input =
+        bytes.nioBuffer(bytes.readerIndex(), Math.min(PARSED_BYTES_MAX, bytes.readableBytes()));
+    int available = input.remaining();
     Deque<Args> requests = new ArrayDeque<>();
     try {
       while (input.hasRemaining() && (loggedIn || requests.isEmpty())) {
@@ -174,7 +178,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
         }
       }
     } finally {
-      bytes.skipBytes(input.position());
+      bytes.skipBytes(available - input.remaining());
       if (!requests.isEmpty()) {
         session.buffered(0);
         answeredReads |= round.answerReads(session, requests);

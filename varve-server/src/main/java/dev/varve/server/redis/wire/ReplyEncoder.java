@@ -68,6 +68,10 @@ public final class ReplyEncoder {
   public void encode(Reply reply, boolean resp3) {
     if (reply instanceof Reply.Bulk bulk) {
       encodeBulk(bulk);
+    } else if (reply instanceof Reply.Int integer) {
+      header(':', integer.value());
+    } else if (reply instanceof Reply.Simple simple) {
+      line('+', simple.text());
     } else {
       encodeAny(reply, resp3);
     }

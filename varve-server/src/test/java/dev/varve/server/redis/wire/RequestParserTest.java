@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /// Round-trips and fuzzes the request parser.
 final class RequestParserTest {
   private static final int LIMIT = 4096;
+  private static final ByteBuffer DIRECT = ByteBuffer.allocateDirect(2 * LIMIT);
 
   @Test
   void encoded_requests_survive_any_fragmentation() {
@@ -126,10 +127,11 @@ final class RequestParserTest {
   private static List<String> parse(String input, int step, boolean loggedIn) {
     RequestParser parser = new RequestParser(LIMIT);
     byte[] bytes = input.getBytes(ISO_8859_1);
+    ByteBuffer whole = step % 2 == 0 ? ByteBuffer.wrap(bytes) : DIRECT.clear().put(bytes);
     List<String> results = new ArrayList<>();
     try {
       for (int at = 0; at < bytes.length; at += step) {
-        ByteBuffer part = ByteBuffer.wrap(bytes, at, Math.min(step, bytes.length - at));
+        ByteBuffer part = whole.limit(Math.min(at + step, bytes.length)).position(at);
         for (Args args = parser.next(part, loggedIn);
             args != null;
             args = parser.next(part, loggedIn)) {
