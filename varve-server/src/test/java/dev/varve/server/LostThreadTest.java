@@ -63,7 +63,7 @@ final class LostThreadTest {
       client.send("SET k 2");
       TestServer.await(server::hasFailed);
       assertTrue(server.failure().orElseThrow().startsWith("the thread varve-shard has died"));
-      assertTrue(server.redis().readDatabases(_ -> true).isCompletedExceptionally());
+      assertTrue(server.redis().shard.call(() -> true).isCompletedExceptionally());
     }
   }
 

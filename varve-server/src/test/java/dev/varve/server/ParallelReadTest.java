@@ -30,7 +30,7 @@ class ParallelReadTest {
   private static void whileBusy(TestServer server, Runnable action) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Boolean> released = new CompletableFuture<>();
-    var _ = server.redis().readDatabases(_ -> held.complete(true) && released.join());
+    var _ = server.readDatabases(_ -> held.complete(true) && released.join());
     try {
       held.join();
       action.run();

@@ -271,15 +271,15 @@ final class SecurityTest {
     try (TestServer server =
         new TestServer("tls-cert=" + certificate, "tls-key=" + directory.resolve("key.pem"))) {
       int port = server.server.port();
-      try (RespClient client = RespClient.connectTls("127.0.0.1", port, certificate)) {
+      try (RespClient client = RespClient.connectTls("127.0.0.1", port, certificate, null, null)) {
         assertEquals(300_000, TestClient.show(client.call("ECHO", "x".repeat(300_000))).length());
         assertEquals(Reply.OK, client.call("QUIT"));
       }
       for (RespClient refused :
           List.of(
               RespClient.connect("127.0.0.1", port),
-              RespClient.connectTls("127.0.0.1", port, null),
-              RespClient.connectTls("localhost", port, certificate))) {
+              RespClient.connectTls("127.0.0.1", port, null, null, null),
+              RespClient.connectTls("localhost", port, certificate, null, null))) {
         try (refused) {
           assertThrows(UncheckedIOException.class, () -> refused.call("PING"));
         }

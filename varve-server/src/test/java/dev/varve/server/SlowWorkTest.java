@@ -122,7 +122,7 @@ class SlowWorkTest {
       // While the shard is held, the write and the script queue up for one batch.
       CompletableFuture<Boolean> held = new CompletableFuture<>();
       CompletableFuture<Boolean> released = new CompletableFuture<>();
-      var _ = server.redis().readDatabases(_ -> held.complete(true) && released.join());
+      var _ = server.readDatabases(_ -> held.complete(true) && released.join());
       try {
         held.join();
         server.sendAndAwaitArrival(writer, "client reply skip", "set k new");

@@ -7,6 +7,7 @@ import dev.varve.kv.ByteSize;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.datatype.Databases;
 import dev.varve.server.redis.session.RedisService;
 import dev.varve.server.service.Service;
 import dev.varve.server.tuning.Tuning;
@@ -14,9 +15,11 @@ import dev.varve.server.writepath.Committer;
 import dev.varve.server.writepath.LocalCommitter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /// A server on a free loopback port, with its store and clients.
 public final class TestServer implements AutoCloseable {
@@ -64,6 +67,11 @@ public final class TestServer implements AutoCloseable {
 
   public RedisService redis() {
     return server.redis();
+  }
+
+  /// Runs `reader` on the shard's thread.
+  public <T> CompletableFuture<T> readDatabases(Function<Databases, T> reader) {
+    return redis().shard.call(() -> reader.apply(redis().ownDatabases().getFirst()));
   }
 
   public Service service() {

@@ -13,7 +13,15 @@ final class ClusterFindingsTest {
 
   private static List<String> findings(LayoutStatus.Node... nodes) {
     return ClusterFindings.of(
-        List.of(), new LayoutStatus(List.of(), List.of(), List.of(nodes), List.of(), false));
+        List.of(),
+        new LayoutStatus(
+            List.of(),
+            List.of(),
+            List.of(nodes),
+            List.of(),
+            false,
+            new LayoutStatus.Identity("", 0),
+            List.of()));
   }
 
   @Test

@@ -45,7 +45,7 @@ final class EncryptedUploadTest {
   EncryptedUploadTest(@TempDir Path directory) {
     this.directory = directory;
     store = Varve.builder(directory.resolve("store")).key(EncryptionKey.generate()).open();
-    service = new SqlService(store, ServerConfig.defaults());
+    service = ServerFilesTest.serviceOf(store, ServerConfig.defaults());
   }
 
   @AfterEach

@@ -13,13 +13,16 @@ import dev.varve.cli.Loads;
 import dev.varve.cli.Ran;
 import dev.varve.kv.Store;
 import dev.varve.server.VarveServer;
+import dev.varve.server.admin.Administration;
 import dev.varve.server.config.ServerConfig;
+import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.sql.FileLoader;
 import dev.varve.server.sql.Principal;
 import dev.varve.server.sql.SqlService;
 import dev.varve.server.sql.Upload;
+import dev.varve.server.stats.ServerStats;
 import dev.varve.sql.catalog.Accounts;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -232,7 +235,7 @@ final class ServerFilesTest {
     Files.setLastModifiedTime(beforeRestart, FileTime.fromMillis(0));
     Path live = Files.createTempFile(own, "");
     try (Store store = Varve.inMemory();
-        SqlService _ = new SqlService(store, CONFIG)) {
+        SqlService _ = serviceOf(store, CONFIG)) {
       assertEquals(
           List.of(live), Stream.of(ended, beforeRestart, live).filter(Files::exists).toList());
     } finally {
@@ -243,7 +246,7 @@ final class ServerFilesTest {
   @Test
   void a_preview_has_the_types_of_the_whole_file_and_changes_nothing() {
     try (Store own = Varve.inMemory();
-        SqlService service = new SqlService(own, CONFIG);
+        SqlService service = serviceOf(own, CONFIG);
         Upload upload = new Upload(service, new Administrator(), "../My Parts.csv")) {
       upload.append(ByteBuffer.wrap((numbers(50) + "1.5,\n").getBytes(UTF_8)));
       FileLoader.Preview preview = upload.preview(List.of()).getFirst();
@@ -269,5 +272,14 @@ final class ServerFilesTest {
       assertTrue(preview.exists());
       assertEquals("text", preview.columns().getFirst().type());
     }
+  }
+
+  /// Creates a service without a server.
+  static SqlService serviceOf(Store store, ServerConfig config) {
+    return new SqlService(
+        store,
+        new Administration(config, new Maintenance(store, config), () -> {}),
+        new ServerStats(List.of()),
+        null);
   }
 }

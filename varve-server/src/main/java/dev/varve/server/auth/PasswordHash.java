@@ -1,5 +1,6 @@
 package dev.varve.server.auth;
 
+import dev.varve.server.datatype.Bytes;
 import dev.varve.sql.catalog.ScramVerifier;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -67,11 +68,7 @@ final class PasswordHash {
   }
 
   static String digest(byte[] password) {
-    try {
-      return HEX.formatHex(MessageDigest.getInstance("SHA-256").digest(password));
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
+    return HEX.formatHex(Bytes.sha256(password));
   }
 
   boolean wasVerified(String digest) {

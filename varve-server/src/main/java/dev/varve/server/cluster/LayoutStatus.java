@@ -15,27 +15,6 @@ public record LayoutStatus(
     Identity cluster,
     List<Wait> waits) {
 
-  /// Creates the status of a cluster in which nothing waits.
-  public LayoutStatus(
-      List<Range> slots,
-      List<ShardLoad> shards,
-      List<Node> nodes,
-      List<Move> migrations,
-      boolean balancing,
-      Identity cluster) {
-    this(slots, shards, nodes, migrations, balancing, cluster, List.of());
-  }
-
-  /// Creates the status of a cluster without an id.
-  public LayoutStatus(
-      List<Range> slots,
-      List<ShardLoad> shards,
-      List<Node> nodes,
-      List<Move> migrations,
-      boolean balancing) {
-    this(slots, shards, nodes, migrations, balancing, Identity.NONE);
-  }
-
   /// Returns a copy that names no key.
   public LayoutStatus withoutHotKeys() {
     return new LayoutStatus(
@@ -76,9 +55,7 @@ public record LayoutStatus(
   ///
   /// @param id empty until the node has learned it
   /// @param version that of the protocol between the nodes
-  public record Identity(String id, int version) {
-    static final Identity NONE = new Identity("", 0);
-  }
+  public record Identity(String id, int version) {}
 
   /// Consecutive slots of one shard.
   public record Range(int first, int last, int shard) {}

@@ -27,38 +27,6 @@ public record ReplicaStatus(
     long snapshotBytes,
     String problem) {
 
-  /// Creates the status of a replica without a problem.
-  public ReplicaStatus(
-      int shard,
-      String id,
-      String host,
-      int port,
-      int peerPort,
-      boolean self,
-      String role,
-      String state,
-      long term,
-      long applied,
-      long lag,
-      long snapshotReceived,
-      long snapshotBytes) {
-    this(
-        shard,
-        id,
-        host,
-        port,
-        peerPort,
-        self,
-        role,
-        state,
-        term,
-        applied,
-        lag,
-        snapshotReceived,
-        snapshotBytes,
-        "");
-  }
-
   /// Returns the address for clients.
   public String address() {
     return Addresses.join(host, port);

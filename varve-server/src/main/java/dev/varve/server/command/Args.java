@@ -50,7 +50,9 @@ public final class Args {
 
   /// Returns whether the argument exists and equals the lower-case `keyword`, ignoring case.
   public boolean is(int index, String keyword) {
-    return index < values.length && word(index).equals(keyword);
+    return index < values.length
+        && values[index].length == keyword.length()
+        && word(index).equals(keyword);
   }
 
   public long integer(int index) {

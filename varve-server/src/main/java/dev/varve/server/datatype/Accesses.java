@@ -1,6 +1,7 @@
 package dev.varve.server.datatype;
 
 import dev.varve.server.config.EvictionPolicy;
+import dev.varve.server.writepath.KeyHash;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// When and how often keys were used, for the LRU and LFU policies.
@@ -61,7 +62,7 @@ public final class Accesses {
   ///
   /// @param existed false if the use creates the key
   public void touch(byte[] key, boolean existed, long now) {
-    long hash = hash(key);
+    long hash = KeyHash.of(key);
     long entry = existed ? get(hash) : 0;
     int counter = entry == 0 ? COUNTER_START : counter(entry, now);
     if (entry != 0
@@ -77,7 +78,7 @@ public final class Accesses {
   /// Sets what `RESTORE` states about a key.
   public void restore(byte[] key, long idleMillis, int frequency, long now) {
     put(
-        hash(key),
+        KeyHash.of(key),
         frequency < 0 ? COUNTER_START : frequency,
         now - Math.min(idleMillis, START_MILLIS - 1),
         now);
@@ -85,17 +86,17 @@ public final class Accesses {
 
   /// Returns the time since the last use or, for an unknown key, since the table was created.
   public long idleMillis(byte[] key, long now) {
-    long entry = get(hash(key));
+    long entry = get(KeyHash.of(key));
     return Math.max(0, now - origin - (entry == 0 ? START_MILLIS : entry & TIME_MASK));
   }
 
   public int frequency(byte[] key, long now) {
-    return counter(get(hash(key)), now);
+    return counter(get(KeyHash.of(key)), now);
   }
 
   /// Returns a number that is lowest for the key to evict first.
   long rank(byte[] key, long now) {
-    return rank(get(hash(key)), now);
+    return rank(get(KeyHash.of(key)), now);
   }
 
   private long rank(long entry, long now) {
@@ -138,15 +139,5 @@ public final class Accesses {
         (hash >>> FINGERPRINT_SHIFT << FINGERPRINT_SHIFT)
             | ((long) counter << TIME_BITS)
             | Math.clamp(time - origin, 1, TIME_MASK);
-  }
-
-  /// FNV-1a, with the high bits folded into the low ones.
-  private static long hash(byte[] key) {
-    long hash = 0xcbf29ce484222325L;
-    for (byte each : key) {
-      hash = (hash ^ (each & 0xff)) * 0x100000001b3L;
-    }
-    hash = (hash ^ (hash >>> 32)) * 0x9e3779b97f4a7c15L;
-    return hash ^ (hash >>> 29);
   }
 }

@@ -61,14 +61,19 @@ record Blocks(int length, int covered, boolean split) {
   }
 
   /// Writes a value over `reused` blocks, and returns its body.
-  static byte[] write(Entry entry, byte[] value, int reused) {
+  ///
+  /// @param similar whether to read those blocks, and leave the ones that are equal
+  static byte[] write(Entry entry, byte[] value, int reused, boolean similar) {
     Parts parts = entry.parts();
     if (reused == 0) {
       parts.newNumber();
     }
     for (int from = 0; from < value.length; from += BYTES) {
       int to = Math.min(from + BYTES, value.length);
-      parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
+      byte[] old = similar && from / BYTES < reused ? parts.get(from / BYTES, SUFFIX) : null;
+      if (old == null || !Arrays.equals(old, 0, old.length, value, from, to)) {
+        parts.put(from / BYTES, SUFFIX, Arrays.copyOfRange(value, from, to));
+      }
     }
     for (int index = count(value.length); index < reused; index++) {
       delete(parts, index);

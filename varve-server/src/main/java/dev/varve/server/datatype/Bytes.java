@@ -4,6 +4,8 @@ import dev.varve.kv.ByteSlice;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 
 /// Reads and writes big-endian fields in byte arrays.
@@ -64,6 +66,14 @@ public final class Bytes {
     byte[] bytes = new byte[gap + rest.length];
     System.arraycopy(rest, 0, bytes, gap, rest.length);
     return bytes;
+  }
+
+  public static byte[] sha256(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the JDK lacks SHA-256", e);
+    }
   }
 
   static byte[] tail(byte[] bytes, int from) {

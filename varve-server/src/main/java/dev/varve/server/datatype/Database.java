@@ -123,9 +123,9 @@ public final class Database {
     return entry;
   }
 
-  /// Reads a key into the cache, which does not count as an access.
-  public void load(byte[] key) {
-    var _ = lookUp(key);
+  /// Like [#entry], but does not count as an access.
+  public Entry load(byte[] key) {
+    return lookUp(key);
   }
 
   /// Announces that the first `count` keys will be read in this order. It keeps the array.

@@ -89,12 +89,17 @@ public final class Entry {
 
   /// Replaces a value of any type with a string that expires at `time`, or never for 0.
   public void setString(byte[] value, long time) {
+    setString(value, time, false);
+  }
+
+  /// @param similar whether the value probably differs little from the one that it replaces
+  public void setString(byte[] value, long time, boolean similar) {
     int reused = type == Type.STRING ? Blocks.reusable(this, value.length) : 0;
     if (reused == 0) {
       reset();
     }
     expiresAt = time;
-    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused));
+    save(Type.STRING, reused == 0 ? value : Blocks.write(this, value, reused, similar));
   }
 
   /// Sets the expiry time of an existing key, or deletes the key if that time has come.
@@ -292,7 +297,7 @@ public final class Entry {
     parts.flush();
     type = newType;
     boolean moves = type == Type.STRING && isInline() && Blocks.suit(db.storage(), body.length);
-    byte[] saved = moves ? Blocks.write(this, body, 0) : body;
+    byte[] saved = moves ? Blocks.write(this, body, 0, false) : body;
     Header header =
         new Header(type, expiresAt, fields, parts.id(), parts.lastNumber(), parts.log());
     byte[] updated = header.encode(saved);

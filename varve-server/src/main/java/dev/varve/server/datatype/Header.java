@@ -2,6 +2,7 @@ package dev.varve.server.datatype;
 
 import dev.varve.kv.ByteSlice;
 import dev.varve.server.writepath.Scan;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// The start of a key's stored record. The type's own encoding, the body, follows it.
@@ -25,6 +26,12 @@ record Header(
   private static final int FIELDS_EXPIRE = 0x40;
   private static final int HAS_LOG = 0x80;
 
+  /// The headers that are only a type, by its code.
+  private static final Header[] PLAIN =
+      Arrays.stream(Type.values())
+          .map(type -> new Header(type, 0, FieldTimes.NONE, 0, 0, null))
+          .toArray(Header[]::new);
+
   /// When the fields of a hash expire.
   ///
   /// @param first the earliest time, or 0 if no field expires
@@ -44,6 +51,9 @@ record Header(
   }
 
   private static Header read(byte[] record, int at, boolean hasParts) {
+    if (!hasParts && (record[at] & (EXPIRES | FIELDS_EXPIRE)) == 0) {
+      return PLAIN[record[at] & TYPE_MASK];
+    }
     boolean expires = (record[at] & EXPIRES) != 0;
     boolean fieldsExpire = (record[at] & FIELDS_EXPIRE) != 0;
     int fieldsAt = at + (expires ? 9 : 1);

@@ -80,7 +80,7 @@ public final class JsonValue {
       byte[] text = document.bytes();
       entry.save(
           Type.JSON,
-          Blocks.suit(entry.storage(), text.length) ? Blocks.write(entry, text, 0) : text);
+          Blocks.suit(entry.storage(), text.length) ? Blocks.write(entry, text, 0, false) : text);
     }
   }
 

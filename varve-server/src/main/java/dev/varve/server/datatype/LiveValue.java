@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
-import io.netty.util.collection.LongObjectHashMap;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /// The pages of one value that differ from the stored ones. Commands change them in place.
@@ -41,11 +42,8 @@ final class LiveValue {
 
   private final Storage storage;
 
-  /// By the [#spread] of the page number.
-  private final LongObjectHashMap<Page> dirty = new LongObjectHashMap<>(4);
-
-  /// Closes the ring of the dirty pages: the oldest one is its newer neighbor.
-  private final Page ring = new Page(Page.ROOT, Bytes.EMPTY);
+  /// By number, in the order of their first edits.
+  private final SequencedMap<Long, Page> dirty = new LinkedHashMap<>(4);
 
   private final List<Page> unlogged = new ArrayList<>();
   private @Nullable ChangeLog log;
@@ -71,8 +69,6 @@ final class LiveValue {
     log = stored == null ? null : new ChangeLog(storage.parts, id, stored.first());
     changedAt = replaced == null ? entry.now() : replaced.changedAt;
     undoableCommands = replaced == null ? 0 : UNDOABLE_COMMANDS;
-    ring.older = ring;
-    ring.newer = ring;
   }
 
   long heapBytes() {
@@ -122,7 +118,7 @@ final class LiveValue {
 
   private void replay(ByteBuffer edits) {
     for (Edits.Reader edit = new Edits.Reader(edits); edit.next(); ) {
-      Page page = dirty.get(spread(edit.page()));
+      Page page = dirty.get(edit.page());
       if (edit.isStored()) {
         remove(edit.page());
         continue;
@@ -144,7 +140,7 @@ final class LiveValue {
 
   /// Returns a page, or null if the stored one is current.
   @Nullable Page page(long number) {
-    Page page = dirty.get(spread(number));
+    Page page = dirty.get(number);
     return page == null || page.edits == null ? page : load(number, page.edits);
   }
 
@@ -228,7 +224,7 @@ final class LiveValue {
   /// short.
   private Page beginEdit(Page page, long editBytes) {
     beginChange();
-    Page tracked = page.newer != null ? page : admit(page);
+    Page tracked = page.isDirty() ? page : admit(page);
     if (log == null
         || tracked.unlogged
         || storage.tuning.exceeds(
@@ -250,7 +246,7 @@ final class LiveValue {
       storage.view.proceed();
       log = new ChangeLog(storage.parts, id, 0);
     }
-    Page known = dirty.get(spread(page.number));
+    Page known = dirty.get(page.number);
     if (log != null && (known == null || known.edits != null) && !storage.live.keepsPages(this)) {
       return known != null ? known : trackWithoutContent(page.number);
     }
@@ -261,7 +257,7 @@ final class LiveValue {
   /// Adds or replaces a whole page.
   void put(Page page) {
     beginChange();
-    if (page.newer == null) {
+    if (!page.isDirty()) {
       track(page);
     }
     if (!page.unlogged) {
@@ -272,24 +268,15 @@ final class LiveValue {
     }
   }
 
-  /// Maps page numbers one to one. Consecutive keys would form a run that each removal scans.
-  private static long spread(long number) {
-    return number * 0x9E3779B97F4A7C15L;
-  }
-
   /// Makes a page dirty, or puts it in the place of another object with its number.
   private void track(Page page) {
-    Page old = dirty.put(spread(page.number), page);
-    Page next = old == null ? ring : old;
+    Page old = dirty.put(page.number, page);
     page.firstSegment = old != null ? old.firstSegment : log == null ? 0 : log.last();
     page.loggedBytes = old == null ? 0 : old.loggedBytes;
-    page.older = next.older;
-    page.newer = next;
-    requireNonNull(next.older).newer = page;
-    next.older = page;
+
     charge(page);
     if (old != null) {
-      unlink(old);
+      release(old);
     }
   }
 
@@ -306,11 +293,8 @@ final class LiveValue {
     page.chargedBytes = bytes;
   }
 
-  private void unlink(Page page) {
-    requireNonNull(page.older).newer = page.newer;
-    requireNonNull(page.newer).older = page.older;
-    page.older = null;
-    page.newer = null;
+  private void release(Page page) {
+
     page.unlogged = false;
     pageBytes -= page.chargedBytes;
     page.chargedBytes = 0;
@@ -318,7 +302,7 @@ final class LiveValue {
 
   /// Drops the changes of a page that the caller writes or deletes.
   void forget(long number) {
-    if (dirty.containsKey(spread(number))) {
+    if (dirty.containsKey(number)) {
       beginChange();
       before = null;
       if (remove(number) && log != null) {
@@ -329,9 +313,9 @@ final class LiveValue {
 
   /// Returns whether the log has edits of the page.
   private boolean remove(long number) {
-    Page page = dirty.remove(spread(number));
+    Page page = dirty.remove(number);
     if (page != null) {
-      unlink(page);
+      release(page);
     }
     return page != null && page.loggedBytes > 0;
   }
@@ -342,7 +326,7 @@ final class LiveValue {
   }
 
   private Page oldest() {
-    return requireNonNull(ring.newer);
+    return dirty.firstEntry().getValue();
   }
 
   /// Stores the command's changes. The caller stores the [#position].
@@ -378,7 +362,7 @@ final class LiveValue {
 
   private boolean isFull(ChangeLog changes) {
     return storage.live.isFull(this)
-        || changes.segmentBytes() > storage.live.logBytesMax()
+        || changes.segmentBytes() > storage.live.logBytesMax
         || storage.tuning.exceeds(
             Threshold.LOG_BYTES_PER_PAGE, changes.segmentBytes() / dirty.size());
   }

@@ -27,8 +27,8 @@ final class LiveValues {
   /// By value id, least recently used first.
   private final SequencedMap<Long, LiveValue> values = new LinkedHashMap<>(16, 0.75f, true);
 
-  private long logBytesMax = 4 << 20;
-  private long heapBytesMax = Math.min(192 << 20, Runtime.getRuntime().maxMemory() / 16);
+  long logBytesMax = 4 << 20;
+  long heapBytesMax = Math.min(192 << 20, Runtime.getRuntime().maxMemory() / 16);
   private long heapBytes;
 
   LiveValues(Tuning tuning) {
@@ -39,14 +39,6 @@ final class LiveValues {
   void limit(long logBytes, long totalBytes) {
     logBytesMax = Math.min(logBytesMax, logBytes);
     heapBytesMax = Math.min(heapBytesMax, totalBytes);
-  }
-
-  long logBytesMax() {
-    return logBytesMax;
-  }
-
-  long heapBytesMax() {
-    return heapBytesMax;
   }
 
   long heapBytes() {

@@ -6,13 +6,15 @@ import dev.varve.kv.ByteSlice;
 import dev.varve.server.tuning.Shortcut;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.writepath.Scan;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A map of byte strings whose members also have the indexes 0 to `size - 1`.
@@ -25,6 +27,13 @@ final class MemberMap {
 
   /// Longer names are stored under a prefix of this length and their SHA-256 hash.
   private static final int NAME_BYTES_MAX = 128;
+
+  /// A lookup costs as much as scanning this many members.
+  private static final int SCANNED_PER_LOOKUP = 3;
+
+  private static final int NAMES_AHEAD = 128;
+  private static final byte[] AFTER_ALL_NAMES =
+      HexFormat.of().parseHex("ff".repeat(2 * NAME_BYTES_MAX));
 
   private final Parts parts;
   private Packed inline = Packed.EMPTY;
@@ -75,6 +84,34 @@ final class MemberMap {
     lastRead = name;
     lastStored = stored;
     return stored == null ? null : Bytes.tail(stored, Long.BYTES);
+  }
+
+  /// See [Members#containsNamesOf].
+  Predicate<byte[]> containsNamesOf(MemberMap other) {
+    if (names == 0
+        || other.names == 0
+        || size > SCANNED_PER_LOOKUP * other.size
+        || !parts.tuning().allows(Shortcut.MERGED_MEMBERS)) {
+      return name -> get(name) != null;
+    }
+    Queue<byte[]> ahead = new ArrayDeque<>();
+    return name -> {
+      byte[] key = nameKey(name);
+      while (!ahead.isEmpty() && Arrays.compareUnsigned(ahead.element(), key) < 0) {
+        ahead.remove();
+      }
+      if (ahead.isEmpty()) {
+        try (Scan scan = parts.scan(names, key)) {
+          while (ahead.size() < NAMES_AHEAD && scan.next()) {
+            ahead.add(Bytes.tail(scan.borrowKey(), Parts.PREFIX));
+          }
+        }
+        if (ahead.size() < NAMES_AHEAD) {
+          ahead.add(AFTER_ALL_NAMES);
+        }
+      }
+      return Arrays.equals(ahead.element(), key);
+    };
   }
 
   byte[] nameAt(long index) {
@@ -245,12 +282,8 @@ final class MemberMap {
     if (name.length <= NAME_BYTES_MAX) {
       return name;
     }
-    try {
-      byte[] key = Bytes.after(NAME_BYTES_MAX, MessageDigest.getInstance("SHA-256").digest(name));
-      System.arraycopy(name, 0, key, 0, NAME_BYTES_MAX);
-      return key;
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JDK lacks SHA-256", e);
-    }
+    byte[] key = Bytes.after(NAME_BYTES_MAX, Bytes.sha256(name));
+    System.arraycopy(name, 0, key, 0, NAME_BYTES_MAX);
+    return key;
   }
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,12 @@ public final class Members {
 
   public boolean contains(byte[] name) {
     return get(name) != null;
+  }
+
+  /// Returns [#contains] for the names of another set, which must come in the order of its
+  /// [#visitAfter]. Two large sets of similar size are then merged.
+  public Predicate<byte[]> containsNamesOf(Members other) {
+    return map.containsNamesOf(other.map);
   }
 
   public byte @Nullable [] get(byte[] name) {

@@ -108,16 +108,13 @@ public sealed class Packed permits Page {
 
   /// Returns the first eight bytes of a range, padded with zeros.
   private static long head(byte[] array, int from, int to) {
-    if (from + Long.BYTES <= array.length) {
-      // Two shifts, because one of 64 bits would have no effect.
-      int half = 4 * Math.min(to - from, Long.BYTES);
-      return Bytes.longAt(array, from) & ~(-1L >>> half >>> half);
-    }
-    long head = 0;
-    for (int at = from; at < to; at++) {
-      head |= (array[at] & 0xffL) << (Long.SIZE - Byte.SIZE * (1 + at - from));
-    }
-    return head;
+    long word =
+        from + Long.BYTES <= array.length
+            ? Bytes.longAt(array, from)
+            : Bytes.longAt(Arrays.copyOfRange(array, from, from + Long.BYTES), 0);
+    // Two shifts, because one of 64 bits would have no effect.
+    int half = 4 * Math.min(to - from, Long.BYTES);
+    return word & ~(-1L >>> half >>> half);
   }
 
   /// Returns a copy in which `items` replace the items from `from` up to, but excluding, `to`.

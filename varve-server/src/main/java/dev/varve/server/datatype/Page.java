@@ -18,15 +18,12 @@ final class Page extends Packed {
 
   // The rest belongs to the LiveValue in which the page is dirty.
 
-  /// The neighbors in the order of the first edits, or null unless the page is dirty.
-  @Nullable Page older;
-
-  @Nullable Page newer;
-
   /// The segment of the log that has the page's first edit.
   long firstSegment;
 
   int loggedBytes;
+
+  /// The heap that is counted for the page, or 0 unless it is dirty.
   int chargedBytes;
 
   /// Whether the page has changes that are not logged, so that the command must write it back.
@@ -46,6 +43,10 @@ final class Page extends Packed {
 
   int length() {
     return length;
+  }
+
+  boolean isDirty() {
+    return chargedBytes > 0;
   }
 
   /// Loads the page into the processor's cache. A search would wait for one line after the other.

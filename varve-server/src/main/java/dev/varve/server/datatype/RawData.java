@@ -59,7 +59,7 @@ public final class RawData {
 
   /// Returns how much heap the values that are not in use may keep.
   public long idleHeapBytesMax() {
-    return databases.storage.live.heapBytesMax() / 3;
+    return databases.storage.live.heapBytesMax / 3;
   }
 
   /// Announces that a value is read into this much heap. Throws if the reader may not do that.

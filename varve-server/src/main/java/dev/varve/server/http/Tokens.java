@@ -2,9 +2,8 @@ package dev.varve.server.http;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.varve.server.datatype.Bytes;
 import dev.varve.server.login.Identity;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -77,11 +76,6 @@ final class Tokens {
   }
 
   private static String digest(String header) {
-    try {
-      return new String(
-          MessageDigest.getInstance("SHA-256").digest(header.getBytes(ISO_8859_1)), ISO_8859_1);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
+    return new String(Bytes.sha256(header.getBytes(ISO_8859_1)), ISO_8859_1);
   }
 }

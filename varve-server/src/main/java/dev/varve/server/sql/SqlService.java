@@ -11,7 +11,6 @@ import dev.varve.server.config.Setting;
 import dev.varve.server.forward.ServedTunnel;
 import dev.varve.server.forward.Tunnel;
 import dev.varve.server.forward.Tunnels;
-import dev.varve.server.maintenance.Maintenance;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.stats.ServerStats;
 import dev.varve.server.writepath.NotCommittedException;
@@ -29,7 +28,6 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.wire.Host;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -99,15 +97,6 @@ public final class SqlService implements AutoCloseable {
   private volatile @Nullable Tables tables;
   private String lastFailure = "";
   private boolean closed;
-
-  /// Creates a service without a server.
-  public SqlService(Store store, ServerConfig config) {
-    this(
-        store,
-        new Administration(config, new Maintenance(store, config), () -> {}),
-        new ServerStats(List.of()),
-        null);
-  }
 
   /// Creates the service. `cluster` is null on a standalone server.
   public SqlService(

@@ -18,12 +18,16 @@ public enum Shortcut {
   RECENT_PAGES,
   /// A write of a member uses the entry that was just read.
   RECENT_MEMBER,
+  /// An intersection or difference of large sets scans both, instead of looking up each member.
+  MERGED_MEMBERS,
   /// `PFCOUNT` of an unchanged counter returns the last result.
   RECENT_ESTIMATE,
   /// A large value's record is not written if it has not changed.
   UNCHANGED_RECORD,
-  /// A long string overwrites the blocks of the one that it replaces.
+  /// A long string overwrites the blocks of the one that it replaces; `BITOP` only those that
+  /// differ.
   REUSED_BLOCKS,
+
   /// A hot value logs the changes of its pages, and writes the pages back later.
   CHANGE_LOG,
   /// A repeated simple query of a PostgreSQL client reuses the description of its columns.

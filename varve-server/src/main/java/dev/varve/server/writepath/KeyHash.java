@@ -15,7 +15,7 @@ public final class KeyHash {
 
   private KeyHash() {}
 
-  static long of(byte[] key) {
+  public static long of(byte[] key) {
     return extend(SEED, key, 0, key.length, FACTOR);
   }
 

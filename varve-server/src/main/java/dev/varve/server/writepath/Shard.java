@@ -380,12 +380,6 @@ public final class Shard implements Executor, AutoCloseable {
     }
   }
 
-  /// Returns whether every submitted batch has committed, so that [PendingView#freeze] shows only
-  /// durable data.
-  public boolean isSettled() {
-    return inFlight.size() == 0 && !inFlight.hasFailed(generation) && committer.term() == term;
-  }
-
   /// Returns whether submitting more might have to wait for a commit.
   boolean isCongested() {
     return inFlight.size() >= IN_FLIGHT_MAX - 1;

@@ -151,7 +151,7 @@ final class ConfiguredServer implements ScriptPlayer.Target, AutoCloseable {
   void afterWrite() {
     switch (configuration) {
       case MAINTENANCE, MINIMUM ->
-          maintenance.add(server.redis().readDatabases(ConfiguredServer::maintain));
+          maintenance.add(server.readDatabases(ConfiguredServer::maintain));
       case SSTABLES, BTREE -> {
         server.store.flush();
         largestFileBytes = Math.max(largestFileBytes, parts().stats().fileBytes());

@@ -20,6 +20,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -273,6 +274,49 @@ class DatabasesTest {
     shard = new MemoryShard();
     shard.copyFrom(plain);
     expect("3000", "lrem k 0 x");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 300, 300", "2, 140, 900", "3, 900, 5", "4, 600, 260"})
+  void algebra_of_large_sets_matches_a_model(int seed, int firstSize, int secondSize) {
+    Random random = new Random(seed);
+    Set<String> first = randomSet("a", firstSize, random);
+    Set<String> second = randomSet("b", secondSize, random);
+    Set<String> common = new TreeSet<>(first);
+    common.retainAll(second);
+    first.removeAll(second);
+    assertFalse(common.isEmpty());
+    expect("" + common.size(), "sintercard 2 a b");
+    expect("1", "sintercard 3 b a b limit 1");
+    expect("" + common.size(), "sinterstore c b a");
+    expect("" + common.size(), "srem c " + String.join(" ", common));
+    expect("" + first.size(), "sdiffstore a a missing b");
+    expect("" + first.size(), "srem a " + String.join(" ", first));
+  }
+
+  /// Some names are so long that they are stored under their hash.
+  private Set<String> randomSet(String key, int size, Random random) {
+    Set<String> names = new TreeSet<>();
+    while (names.size() < size) {
+      int number = random.nextInt(1000);
+      names.add("x".repeat(number % 5 * 43) + number);
+    }
+    expect("" + size, "sadd " + key + " " + String.join(" ", names));
+    return names;
+  }
+
+  @Test
+  void repeated_bitop_writes_only_the_blocks_that_differ() {
+    shard.run("set a " + "a".repeat(200_000));
+    expect("200001", "setrange b 200000 b");
+    expect("200001", "bitop or c a b");
+    shard.run("setrange b 70000 \2");
+    shard.writtenBytes = 0;
+    expect("200001", "bitop or c a b");
+    assertTrue(shard.writtenBytes < 2 * Blocks.BYTES, shard.writtenBytes + " bytes");
+    expect("'" + "a".repeat(70_000) + "c" + "a".repeat(129_999) + "b'", "get c");
+    expect("200000", "bitop and c a a");
+    expect("'" + "a".repeat(200_000) + "'", "get c");
   }
 
   @Test

@@ -161,6 +161,26 @@ class LiveValueTest {
     assertMatches(shard.databases(), random, 10_000);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {6_000, 20_000})
+  void pages_without_memory_survive_rollbacks_and_reach_a_follower(int heapBytes) {
+    Random random = new Random(heapBytes);
+    shard.databases().limitLiveValues(1 << 20, heapBytes);
+    Databases follower = new Databases(shard, new DataUpgrade(), shard, 4 << 20);
+    follower.limitLiveValues(1 << 20, heapBytes);
+    for (int i = 0; i < 1500; i++) {
+      put("member" + random.nextInt(1200), random.nextInt(1000));
+      for (int undone = random.nextInt(30); undone < 3; undone++) {
+        shard.run("zadd z 1 lost " + random.nextInt(1000) + " member" + random.nextInt(1200));
+        shard.discardLastCommand();
+      }
+      assertMatches(i % 2 == 0 ? follower : shard.databases(), random, 10);
+    }
+    assertTrue(hasLog());
+    assertMatches(follower, random, 10_000);
+    assertMatches(shard.databases(), random, 10_000);
+  }
+
   @Test
   void cleanup_that_may_run_on_a_full_disk_leaves_logs_alone() {
     Random random = new Random(5);

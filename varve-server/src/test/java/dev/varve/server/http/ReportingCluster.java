@@ -46,7 +46,7 @@ final class ReportingCluster implements AutoCloseable {
 
   private static ReplicaStatus replica(int shard) {
     return new ReplicaStatus(
-        shard, "0000000a", "west1", 7000, 17_000, true, "leader", "online", 2, 90, 0, 0, 0);
+        shard, "0000000a", "west1", 7000, 17_000, true, "leader", "online", 2, 90, 0, 0, 0, "");
   }
 
   private LayoutStatus layout() {
@@ -58,7 +58,9 @@ final class ReportingCluster implements AutoCloseable {
                 1, 12_288, 15, 2048, 900, List.of(new LayoutStatus.HotKey(MARKUP, 800)))),
         List.of(new LayoutStatus.Node("0000000a", "west1:7000", "<b>zone", "online")),
         List.of(new LayoutStatus.Move(1, 0, 4095, 0, 1, slotsDone, 4096, "copying")),
-        true);
+        true,
+        new LayoutStatus.Identity("", 0),
+        List.of());
   }
 
   private static SiteStatus site() {

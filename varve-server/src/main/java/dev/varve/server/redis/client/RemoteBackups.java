@@ -4,7 +4,6 @@ import dev.varve.kv.BackupInfo;
 import dev.varve.kv.BackupReport;
 import dev.varve.kv.BackupRetention;
 import dev.varve.kv.PruneReport;
-import dev.varve.kv.UsageException;
 import dev.varve.kv.VerifyReport;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,16 +30,8 @@ public final class RemoteBackups {
     return List.of(requests.json(BackupInfo[].class, "CLUSTER", "BACKUPS", name));
   }
 
-  /// Returns none if the server is too old to archive its log.
   public List<BackupInfo> archives(String name) {
-    try {
-      return List.of(requests.json(BackupInfo[].class, "CLUSTER", "BACKUPS", name, "LOG"));
-    } catch (UsageException e) {
-      if (String.valueOf(e.getMessage()).contains("syntax error")) {
-        return List.of();
-      }
-      throw e;
-    }
+    return List.of(requests.json(BackupInfo[].class, "CLUSTER", "BACKUPS", name, "LOG"));
   }
 
   public VerifyReport check(String name) {

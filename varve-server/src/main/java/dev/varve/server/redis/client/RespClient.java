@@ -58,14 +58,10 @@ public final class RespClient implements AutoCloseable {
     }
   }
 
-  /// Connects with TLS 1.3 and verifies the server's certificate and host name.
+  /// Connects with TLS 1.3 and verifies the server's certificate and host name. Presents a client
+  /// certificate, unless it or its key is null.
   ///
   /// @param trusted a PEM file of trusted certificates, or null for those of the JDK
-  public static RespClient connectTls(String host, int port, @Nullable Path trusted) {
-    return connectTls(host, port, trusted, null, null);
-  }
-
-  /// Also presents a client certificate, unless it or its key is null.
   public static RespClient connectTls(
       String host,
       int port,

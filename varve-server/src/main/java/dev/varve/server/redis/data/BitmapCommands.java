@@ -25,6 +25,9 @@ import java.util.Locale;
 final class BitmapCommands {
   private static final String BAD_OFFSET = "bit offset is not an integer or out of range";
 
+  /// `BITOP` combines this much at a time, which stays in the processor's cache.
+  private static final int COMBINED_BYTES = 32 << 10;
+
   private BitmapCommands() {}
 
   static void register(Family table) {
@@ -217,24 +220,28 @@ final class BitmapCommands {
             .mapToInt(key -> new StringValue(db.entry(key)).length())
             .max()
             .orElse(0);
-    db.allowance().charge((name.equals("one") ? 3L : 2L) * length);
-    // ONE is XOR without the bits that occur repeatedly.
-    byte[] repeated = new byte[name.equals("one") ? length : 0];
-    byte[] result = new byte[length];
-    Arrays.fill(result, (byte) (name.equals("and") || name.equals("not") ? -1 : 0));
-    for (int at = args.size() - 1; at >= 3; at--) {
-      byte[] source = new StringValue(db.entry(args.get(at))).read(0, length);
-      for (int i = 0; i < repeated.length; i++) {
-        repeated[i] |= (byte) (source[i] & result[i]);
+    db.allowance().charge(length);
+    byte[] whole = new byte[length];
+    for (int from = 0; from < length; from += COMBINED_BYTES) {
+      byte[] result = new byte[Math.min(COMBINED_BYTES, length - from)];
+      // ONE is XOR without the bits that occur repeatedly.
+      byte[] repeated = new byte[name.equals("one") ? result.length : 0];
+      Arrays.fill(result, (byte) (name.equals("and") || name.equals("not") ? -1 : 0));
+      for (int at = args.size() - 1; at >= 3; at--) {
+        byte[] source = new StringValue(db.load(args.get(at))).read(from, result.length);
+        for (int i = 0; i < repeated.length; i++) {
+          repeated[i] |= (byte) (source[i] & result[i]);
+        }
+        (unites && at > 3 ? BitOperation.OR : withFirst).apply(source, result);
       }
-      (unites && at > 3 ? BitOperation.OR : withFirst).apply(source, result);
+      BitOperation.RESULT_ONLY.apply(repeated, result);
+      System.arraycopy(result, 0, whole, from, result.length);
     }
-    BitOperation.RESULT_ONLY.apply(repeated, result);
     if (length == 0) {
       KeyCommands.delete(db.entry(args.get(2)));
     } else {
       Entry target = db.entry(args.get(2));
-      target.setString(result, 0);
+      target.setString(whole, 0, true);
       target.announce(EventClass.STRING, "set");
     }
     return Reply.of(length);

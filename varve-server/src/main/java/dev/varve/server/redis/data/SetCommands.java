@@ -122,7 +122,7 @@ final class SetCommands {
           "Returns the " + operation.noun + ".",
           new Streamable(
               (c, a) -> reply(combine(c, operation, a.from(1))),
-              (c, a) -> SetListing.of(c, operation, a.from(1)),
+              (c, a) -> new SetListing(c, operation, a.from(1)).listing(),
               true));
       table.add(
           "s" + operation.stem() + "store destination key [key ...]",
@@ -206,9 +206,17 @@ final class SetCommands {
 
   private static List<byte[]> combine(Context context, SetOperation operation, List<byte[]> keys) {
     List<byte[]> members = new ArrayList<>();
-    operation
-        .collect(context, Operand.open(context, keys, false), Double::sum)
-        .forEach(each -> members.add(each.member()));
+    if (operation == SetOperation.UNION) {
+      operation
+          .collect(context, Operand.open(context, keys, false), Double::sum)
+          .forEach(each -> members.add(each.member()));
+    } else {
+      new SetListing(context, operation, keys)
+          .visit(member -> {
+            context.db().allowance().charge(member.length);
+            return members.add(member);
+          });
+    }
     return members;
   }
 
@@ -229,6 +237,6 @@ final class SetCommands {
     }
     int end = 2 + (int) keyCount;
     long limit = SetOperation.limit(args, end);
-    return SetOperation.countIntersection(Operand.open(context, args.slice(2, end), false), limit);
+    return Reply.of(new SetListing(context, SetOperation.INTER, args.slice(2, end)).count(limit));
   }
 }

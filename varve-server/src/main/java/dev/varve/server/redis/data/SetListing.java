@@ -11,23 +11,20 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Lists the result of a [SetOperation] without holding it: each member of a set is looked up in
-/// the others.
+/// Visits the result of a [SetOperation] on sets without holding it: each member of a set is looked
+/// up in the others.
 final class SetListing implements Listing.Source {
+  /// Further sets are not merged, because each would hold a run of its names.
+  private static final int MERGED_MAX = 32;
+
   private final SetOperation operation;
-  private final List<Members> sets;
+  private final List<Members> sets = new ArrayList<>();
   private int current;
   private byte @Nullable [] last;
   private boolean full;
 
-  private SetListing(SetOperation operation, List<Members> sets) {
+  SetListing(Context context, SetOperation operation, List<byte[]> keys) {
     this.operation = operation;
-    this.sets = sets;
-  }
-
-  /// A first pass counts the members.
-  static Listing of(Context context, SetOperation operation, List<byte[]> keys) {
-    List<Members> sets = new ArrayList<>();
     for (byte[] key : keys) {
       Entry entry = context.db().entry(key);
       context.db().allowance().charge(entry.exists() ? Operand.OPEN_BYTES : 0);
@@ -36,24 +33,46 @@ final class SetListing implements Listing.Source {
     if (operation == SetOperation.INTER) {
       sets.sort(Comparator.comparingLong(Members::size));
     }
+  }
+
+  /// Counts the members in a pass of its own, and stops at `limit` unless that is 0.
+  long count(long limit) {
     long[] count = {0};
-    new SetListing(operation, sets).drainTo(_ -> ++count[0] > 0);
-    return new Listing(Listing.Shape.SET, count[0], new SetListing(operation, sets));
+    visit(_ -> ++count[0] != limit);
+    current = 0;
+    last = null;
+    return count[0];
+  }
+
+  Listing listing() {
+    return new Listing(Listing.Shape.SET, count(0), this);
   }
 
   @Override
   public void drainTo(Predicate<Reply> sink) {
+    visit(name -> sink.test(Reply.bulk(name)));
+  }
+
+  /// Continues with the next member, until the visitor returns false.
+  void visit(Predicate<byte[]> visitor) {
     int visited = operation == SetOperation.UNION ? sets.size() : 1;
-    full = false;
-    while (!full && current < visited) {
-      sets.get(current)
-          .visitAfter(
-              last,
-              (name, _) -> {
-                last = name;
-                full = belongs(name) && !sink.test(Reply.bulk(name));
-                return !full;
-              });
+    for (full = false; !full && current < visited; ) {
+      Members set = sets.get(current);
+      // A union takes a member from the first set that has it.
+      List<Predicate<byte[]>> others = new ArrayList<>();
+      for (Members other :
+          operation == SetOperation.UNION
+              ? sets.subList(0, current)
+              : sets.subList(1, sets.size())) {
+        others.add(others.size() < MERGED_MAX ? other.containsNamesOf(set) : other::contains);
+      }
+      set.visitAfter(
+          last,
+          (name, _) -> {
+            last = name;
+            full = belongs(name, others) && !visitor.test(name);
+            return !full;
+          });
       if (!full) {
         current++;
         last = null;
@@ -61,12 +80,12 @@ final class SetListing implements Listing.Source {
     }
   }
 
-  /// A union takes a member from the first set that has it.
-  private boolean belongs(byte[] name) {
-    return switch (operation) {
-      case UNION -> sets.stream().limit(current).noneMatch(set -> set.contains(name));
-      case INTER -> sets.stream().skip(1).allMatch(set -> set.contains(name));
-      case DIFF -> sets.stream().skip(1).noneMatch(set -> set.contains(name));
-    };
+  private boolean belongs(byte[] name, List<Predicate<byte[]>> others) {
+    for (Predicate<byte[]> other : others) {
+      if (other.test(name) != (operation == SetOperation.INTER)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

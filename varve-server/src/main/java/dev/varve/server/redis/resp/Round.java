@@ -25,7 +25,10 @@ final class Round {
   private static final int FLUSH_TURNS = 16;
   private static final long FLUSH_NANOS = 400_000;
 
-  /// Holds input while it is parsed, and output while it is encoded.
+  /// Each snapshot replays the change log of a hot value again, which pays only for a short one.
+  private static final long REPLAY_BYTES_MAX = 16 << 10;
+
+  /// Holds output while it is encoded.
   final byte[] scratch = new byte[16 << 10];
 
   private final ParallelReader reader;
@@ -43,7 +46,7 @@ final class Round {
   private Round(RedisService service, EventLoop loop) {
     this.service = service;
     this.loop = loop;
-    reader = new ParallelReader(service);
+    reader = new ParallelReader(service, REPLAY_BYTES_MAX);
   }
 
   /// Returns the instance of `loop`, which must be the calling thread.

@@ -3,15 +3,9 @@ package dev.varve.server.redis.session;
 import dev.varve.server.command.Args;
 import dev.varve.server.command.Command;
 import dev.varve.server.command.Flag;
-import dev.varve.server.command.FrozenContext;
-import dev.varve.server.command.Handler;
 import dev.varve.server.config.Setting;
-import dev.varve.server.datatype.Databases;
-import dev.varve.server.datatype.EventClass;
-import dev.varve.server.redis.upgrade.DataUpgrade;
 import dev.varve.server.reply.CommandException;
 import dev.varve.server.reply.Reply;
-import dev.varve.server.writepath.FrozenView;
 import java.util.HashSet;
 import java.util.Queue;
 import java.util.Set;
@@ -28,7 +22,6 @@ final class Busy {
   static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(QUIET_MILLIS);
 
   private static final long PAUSE_NANOS_MIN = 1_000_000;
-  private static final long READ_BYTES_MAX = 1 << 20;
 
   /// Connections that wait for the shard's thread to register them. Any thread may add one.
   final Queue<ClientSession> arriving = new ConcurrentLinkedQueue<>();
@@ -37,11 +30,11 @@ final class Busy {
   private long servedAt = System.nanoTime();
   private long pauseNanos;
   private final Set<ClientSession> failed = new HashSet<>();
-  private @Nullable FrozenView snapshot;
-  private @Nullable Databases before;
+  private final ParallelReader reader;
 
   Busy(RedisService service) {
     this.service = service;
+    reader = new ParallelReader(service, Long.MAX_VALUE);
   }
 
   static Reply refusal(ScriptRun run) {
@@ -77,59 +70,23 @@ final class Busy {
   /// Releases the snapshot of a script that has ended.
   void scriptEnded() {
     failed.clear();
-    if (snapshot != null) {
-      snapshot.close();
-      snapshot = null;
-      before = null;
-    }
+    reader.release();
   }
 
   /// Answers from the data as of the last commit, which orders the read before the script. Returns
   /// null if the request must wait.
-  private @Nullable Reply readBefore(ScriptRun run, Call call) {
-    Command<?> command = call.entry.command();
-    if (!command.has(Flag.READONLY)
-        || !command.has(Flag.FAST)
-        || !call.entry.isShort()
-        || !(command.handler() instanceof Handler handler)
-        || !isPlainRead(call)
-        || command.keys().find(call.args).stream()
-            .anyMatch(use -> run.declares(call.args.get(use.index())))) {
-      return null;
-    }
-    long began = System.nanoTime();
+  private @Nullable Reply readBefore(
+      ScriptRun run, ClientSession session, Command<?> command, Args args) {
     try {
-      service.dispatcher.authorize(call);
-      service.following.check(call);
-      if (before == null) {
-        snapshot = snapshot == null ? service.shard.view().freeze() : snapshot;
-        before = Databases.ofSnapshot(snapshot, new DataUpgrade(), READ_BYTES_MAX, _ -> {});
-      }
-      before.begin(System.currentTimeMillis());
-      service.lookups.observe(before, command, call.session.touches);
-      Reply reply =
-          handler.run(new FrozenContext(before, call.selected(), call.resp3()), call.args);
-      call.entry.stats().record(System.nanoTime() - began, reply instanceof Reply.Failure);
-      return reply;
+      return command.has(Flag.FAST)
+              && command.keys().find(args).stream()
+                  .noneMatch(use -> run.declares(args.get(use.index())))
+          ? reader.answerAtOnce(session, args)
+          : null;
     } catch (RuntimeException e) {
-      failed.add(call.session); // Its ordinary run will report the error.
+      failed.add(session); // Its ordinary run will report the error.
       return null;
     }
-  }
-
-  /// Returns whether a read needs nothing but data that is known to be durable and current. A
-  /// client without pending replies may still have a write in the open batch, after `CLIENT REPLY`.
-  private boolean isPlainRead(Call call) {
-    ClientSession session = call.session;
-    return service.routing == null
-        && service.shard.isSettled()
-        && session.silencedBatch != service.shard.batchNumber()
-        && service.monitors.isEmpty()
-        && !service.notifications.wants(EventClass.KEY_MISS)
-        && !service.dispatcher.isPaused(session, call.args)
-        && session.multi == null
-        && session.tracker == null
-        && session.subscriptions == 0;
   }
 
   /// Returns the reply to a request, or null to leave it for later.
@@ -153,7 +110,7 @@ final class Busy {
         return e.reply();
       }
     } else if (!rejects && entry != null && !name.isEmpty() && !failed.contains(session)) {
-      return readBefore(run, new Call(session, entry, args));
+      return readBefore(run, session, entry.command(), args);
     } else if (!rejects || name.matches("auth|hello|discard|quit|reset")) {
       return null;
     } else if (session.multi != null && name.equals("exec")) {

@@ -361,20 +361,24 @@ public final class ClientSession {
       now = service.dispatcher.dispatch(this, entry, takeRequest(), now);
     }
     replies.count();
-    plain =
-        isIdle()
-            && !ended
-            && multi == null
-            && tracker == null
-            && subscriptions == 0
-            && repliesToSkip == 0
-            && silencedBatch != service.shard.batchNumber();
+    plain = isIdle() && isPlain();
     if (lastReplies != null && (blocked != null || isIdle())) {
       lastReplies.forEach(reply -> send(reply, Output.OnFailure.KEEP));
       end();
     } else if (flow.shouldResumeInput(loggedIn, blocked != null)) {
       transport.resumeInput();
     }
+  }
+
+  /// Returns whether nothing changes how a read runs or replies. After `CLIENT REPLY`, a client
+  /// without pending replies may still have a write in the open batch.
+  boolean isPlain() {
+    return !ended
+        && multi == null
+        && tracker == null
+        && subscriptions == 0
+        && repliesToSkip == 0
+        && silencedBatch != service.shard.batchNumber();
   }
 
   /// Makes the current request the next one again. It waits until its `fetch` is done.

@@ -67,7 +67,7 @@ final class Fetch {
     List<Keys.Use> uses = call.entry.command().keys().find(call.args);
     for (int i = 1; i < Math.min(uses.size(), KEYS_MAX); i++) {
       try {
-        call.db().load(call.args.get(uses.get(i).index()));
+        var _ = call.db().load(call.args.get(uses.get(i).index()));
       } catch (CacheMiss miss) {
         misses.add(miss);
       } catch (RuntimeException e) {

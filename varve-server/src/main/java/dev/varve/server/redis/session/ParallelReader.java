@@ -14,8 +14,11 @@ import dev.varve.server.redis.wire.ReplyEncoder;
 import dev.varve.server.reply.Reply;
 import dev.varve.server.tuning.Threshold;
 import dev.varve.server.writepath.FrozenView;
+import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /// Lets an event loop answer reads from a snapshot of the store while another thread evaluates
@@ -28,19 +31,19 @@ public final class ParallelReader {
   private static final long READ_BYTES_MAX = 1 << 20;
   private static final long TURN_NANOS = 2_000_000;
 
-  /// Each snapshot replays the change log of a hot value again, which pays only for a short one.
-  private static final long REPLAY_BYTES_MAX = 16 << 10;
-
   /// After a failed read, this many of the session's next pipelines take the ordinary path.
   private static final int PIPELINES_AFTER_FAILURE = 64;
 
   private record Snapshot(FrozenView view, Databases databases, CompletableFuture<?> durable) {}
 
   private final RedisService service;
+  private final long replayBytesMax;
   private @Nullable Snapshot snapshot;
 
-  public ParallelReader(RedisService service) {
+  /// @param replayBytesMax the heap up to which a snapshot replays the logs of hot values
+  public ParallelReader(RedisService service, long replayBytesMax) {
     this.service = service;
+    this.replayBytesMax = replayBytesMax;
   }
 
   /// Answers and removes the reads at the start of `requests`, if they would otherwise wait. If it
@@ -58,13 +61,13 @@ public final class ParallelReader {
     }
     long began = System.nanoTime();
     Output output = new Output(null, Output.OnFailure.REPLACE, session.resp3);
-    ReadTallies.Tally tally = new ReadTallies.Tally();
+
     Snapshot source = null;
     try {
       source = current();
       // The snapshot may be newer than the first check.
       if (isAllowed()) {
-        read(session, requests, source.databases, output, tally);
+        read(session, requests, source.databases, output);
       }
     } catch (RuntimeException | OutOfMemoryError _) {
       session.ordinaryPipelines = PIPELINES_AFTER_FAILURE;
@@ -74,22 +77,37 @@ public final class ParallelReader {
       return false;
     }
     assert service.tuning.marks.hit(Threshold.PARALLEL_READ_LOAD);
-    service.readTallies.add(tally);
+
     session.replies.sendWhen(source.durable, output, began);
     return true;
   }
 
-  /// Returns whether reads have no effects but statistics, and the store alone has their answers.
+  /// Answers one read for [Busy], on the shard's thread. Returns null if it must wait.
+  @Nullable Reply answerAtOnce(ClientSession session, Args args) {
+    Snapshot source = session.isPlain() && isUnobserved() ? current() : null;
+    Output output = new Output(null, Output.OnFailure.KEEP, session.resp3);
+    if (source != null && source.durable.state() == Future.State.SUCCESS) {
+      read(session, new ArrayDeque<>(List.of(args)), source.databases, output);
+      service.readTallies.record();
+    }
+    return output.replies().isEmpty() ? null : output.replies().getFirst();
+  }
+
   private boolean isAllowed() {
     ScriptRun script = service.scripting.running;
-    return service.routing == null
+    return isUnobserved()
         && service.shard.canReadApplied()
+        && !service.readTallies.isFull()
+        && (script == null || script.millis() < Busy.QUIET_MILLIS);
+  }
+
+  /// Returns whether reads have no effects but statistics, and the store alone has their answers.
+  private boolean isUnobserved() {
+    return service.routing == null
         && service.monitors.isEmpty()
         && !service.notifications.wants(EventClass.KEY_MISS)
         && !service.dispatcher.hasPause()
-        && !service.following.isActive()
-        && !service.readTallies.isFull()
-        && (script == null || script.millis() < Busy.QUIET_MILLIS);
+        && !service.following.isActive();
   }
 
   private @Nullable Call admit(ClientSession session, Args args) {
@@ -112,31 +130,34 @@ public final class ParallelReader {
   }
 
   private void read(
-      ClientSession session,
-      Deque<Args> requests,
-      Databases databases,
-      Output output,
-      ReadTallies.Tally tally) {
+      ClientSession session, Deque<Args> requests, Databases databases, Output output) {
+    ReadTallies.Tally tally = new ReadTallies.Tally();
     FrozenContext context = new FrozenContext(databases, session.database, session.resp3);
     long millis = System.currentTimeMillis();
     long began = System.nanoTime();
     long now = began;
-    while (!requests.isEmpty()
-        && now - began < TURN_NANOS
-        && session.flow.hasRoomAfter(output.bytes)) {
-      Call call = admit(session, requests.element());
-      if (call == null || !(call.entry.command().handler() instanceof Handler handler)) {
-        return;
+    try {
+      while (!requests.isEmpty()
+          && now - began < TURN_NANOS
+          && session.flow.hasRoomAfter(output.bytes)) {
+        Call call = admit(session, requests.element());
+        if (call == null || !(call.entry.command().handler() instanceof Handler handler)) {
+          return;
+        }
+        databases.begin(millis);
+        databases.reportAccess(tally.begin(call));
+        Reply reply = handler.run(context, call.args);
+        long ended = System.nanoTime();
+        tally.end(call, reply, ended - now);
+        now = ended;
+        output.replies().add(reply);
+        output.bytes += ReplyEncoder.size(reply);
+        requests.remove();
       }
-      databases.begin(millis);
-      databases.reportAccess(tally.begin(call));
-      Reply reply = handler.run(context, call.args);
-      long ended = System.nanoTime();
-      tally.end(call, reply, ended - now);
-      now = ended;
-      output.replies().add(reply);
-      output.bytes += ReplyEncoder.size(reply);
-      requests.remove();
+    } finally {
+      if (!output.replies().isEmpty()) {
+        service.readTallies.add(tally);
+      }
     }
   }
 
@@ -149,8 +170,7 @@ public final class ParallelReader {
     FrozenView view = service.shard.applied();
     try {
       Databases databases =
-          Databases.ofSnapshot(
-              view, new DataUpgrade(), READ_BYTES_MAX, ParallelReader::requireShortReplay);
+          Databases.ofSnapshot(view, new DataUpgrade(), READ_BYTES_MAX, this::requireShortReplay);
       Snapshot opened = new Snapshot(view, databases, service.shard.whenAppliedIsDurable());
       snapshot = opened;
       return opened;
@@ -160,8 +180,8 @@ public final class ParallelReader {
     }
   }
 
-  private static void requireShortReplay(long bytes) {
-    if (bytes > REPLAY_BYTES_MAX) {
+  private void requireShortReplay(long bytes) {
+    if (bytes > replayBytesMax) {
       throw new IllegalStateException("the change log is too long to replay for a snapshot");
     }
   }

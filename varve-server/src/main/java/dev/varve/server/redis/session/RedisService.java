@@ -32,7 +32,6 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
@@ -276,14 +275,6 @@ public final class RedisService implements Clients, AutoCloseable {
 
   public boolean isRunningScript() {
     return scripting.running != null;
-  }
-
-  /// Runs `reader` on the shard's thread.
-  public <T> CompletableFuture<T> readDatabases(Function<Databases, T> reader) {
-    return shard.call(() -> {
-      databases.begin(System.currentTimeMillis());
-      return reader.apply(databases);
-    });
   }
 
   /// Stops evaluating requests. Each session closes after the replies to those already evaluated.
