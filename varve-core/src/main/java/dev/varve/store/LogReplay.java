@@ -11,6 +11,7 @@ import dev.varve.store.commit.StoreCore;
 import dev.varve.store.state.Catalog;
 import dev.varve.store.state.KeyspaceState;
 import dev.varve.store.state.KeyspaceTable;
+import dev.varve.store.state.MutationApplier;
 import dev.varve.store.state.StoredOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +24,10 @@ final class LogReplay {
   private final Catalog catalog;
   private final ReplayMemory memory;
   private final MutationReader reader = new MutationReader();
+  private int untilPrefetch;
+
+  /// The id of a keyspace whose files have the current commit, or -1.
+  private int flushedKeyspace;
 
   private LogReplay(StoreCore core, Catalog catalog, ReplayMemory memory) {
     this.core = core;
@@ -77,6 +82,8 @@ final class LogReplay {
 
   private void applyCommit(long sequence, byte[] array, int offset, int length) {
     reader.reset(array, offset, offset + length);
+    untilPrefetch = MutationApplier.PREFETCH_AFTER;
+    flushedKeyspace = -1;
     while (reader.next()) {
       switch (reader.kind()) {
         case CREATE_KEYSPACE, DROP_KEYSPACE -> {
@@ -115,6 +122,9 @@ final class LogReplay {
   }
 
   private void apply(long sequence) {
+    if (reader.keyspace() == flushedKeyspace) {
+      return;
+    }
     KeyspaceState keyspace = core.keyspaceTable().find(reader.keyspace());
     if (keyspace == null) {
       // Dropped by a commit that the catalog knows already.
@@ -128,6 +138,11 @@ final class LogReplay {
     if (sequence > Math.max(keyspace.flushedThrough(), keyspace.engine().flushedThrough())) {
       memory.beforeWrite(keyspace);
       core.applier().apply(sequence, keyspace, reader);
+      if (--untilPrefetch == 0) {
+        untilPrefetch = core.applier().prefetch(keyspace, reader);
+      }
+    } else {
+      flushedKeyspace = keyspace.id();
     }
   }
 }

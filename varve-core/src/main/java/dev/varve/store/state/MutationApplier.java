@@ -19,7 +19,7 @@ public final class MutationApplier {
   }
 
   /** Shorter commits and runs of keys are not prefetched. */
-  private static final int PREFETCH_AFTER = 4;
+  public static final int PREFETCH_AFTER = 4;
 
   /** How many mutations are applied without prefetching after it was of no use. */
   private static final int PREFETCH_PAUSE = 512;
@@ -67,8 +67,8 @@ public final class MutationApplier {
     finish(sequence);
   }
 
-  /** Prefetches for the following mutations, and returns after how many to call it again. */
-  private int prefetch(KeyspaceState keyspace, MutationReader mutations) {
+  /// Prefetches for the following mutations, and returns after how many to call it again.
+  public int prefetch(KeyspaceState keyspace, MutationReader mutations) {
     int count = keys.gather(mutations);
     boolean useful = count >= PREFETCH_AFTER && keyspace.engine().prefetch(keys);
     keys.clear();
