@@ -64,7 +64,8 @@ public final class RequestParser {
 
   /// Returns the heap bytes of the incomplete request.
   public long bufferedBytes() {
-    return completedBytes + content.length;
+    return completedBytes
+        + (length == declaredLength ? length + ARGUMENT_OVERHEAD : content.length);
   }
 
   /// Returns whether a request was rejected only for its size.
