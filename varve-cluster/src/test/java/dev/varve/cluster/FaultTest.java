@@ -1,9 +1,13 @@
 package dev.varve.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.varve.server.cluster.LayoutStatus;
+import dev.varve.server.command.Args;
+import dev.varve.server.redis.client.RespClient;
+import dev.varve.server.reply.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Checks clients' histories for linearizability while real processes suffer faults. The seed fixes
 /// the faults, but not the timing. A failed run keeps the nodes' files and logs.
 final class FaultTest {
+  static final int BALLAST_MIB = Integer.getInteger("varve.ballast", 0);
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
 
@@ -70,8 +76,8 @@ final class FaultTest {
       kinds.addAll(Collections.nCopies(count < 20 ? 1 : kind.weight, kind));
     }
     try (ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.LIGHT, Bug.NONE)) {
+      addBallast(cluster, BALLAST_MIB);
       Workload workload = new Workload(cluster);
-
       try (workload) {
         workload.start(seed);
         if (sharded) {
@@ -109,6 +115,30 @@ final class FaultTest {
       }
       assertEquals(List.of(), workload.violations(), "seed " + seed);
       assertNoRebuildAfterCrash(cluster);
+    }
+  }
+
+  /// Stores this many MiB that do not compress, so that the data exceeds the nodes' heaps.
+  private static void addBallast(ProcessCluster cluster, int mebibytes) {
+    Random random = new Random(0);
+    for (int stored = 0; stored < mebibytes; ) {
+      try (RespClient leader = Nodes.connect(cluster.port(cluster.awaitHealthy()))) {
+        for (boolean accepted = true; accepted && stored < mebibytes; stored += accepted ? 1 : 0) {
+          for (int i = 0; i < 128; i++) {
+            byte[] value = new byte[8192];
+            random.nextBytes(value);
+            leader.send(
+                new Args(
+                    new byte[][] {
+                      "SET".getBytes(UTF_8), ("ballast:" + stored + ":" + i).getBytes(UTF_8), value
+                    }));
+          }
+          leader.flush();
+          for (int i = 0; i < 128; i++) {
+            accepted &= leader.read().equals(Reply.OK);
+          }
+        }
+      }
     }
   }
 

@@ -273,7 +273,6 @@ final class LiveValue {
     Page old = dirty.put(page.number, page);
     page.firstSegment = old != null ? old.firstSegment : log == null ? 0 : log.last();
     page.loggedBytes = old == null ? 0 : old.loggedBytes;
-
     charge(page);
     if (old != null) {
       release(old);
@@ -294,7 +293,6 @@ final class LiveValue {
   }
 
   private void release(Page page) {
-
     page.unlogged = false;
     pageBytes -= page.chargedBytes;
     page.chargedBytes = 0;

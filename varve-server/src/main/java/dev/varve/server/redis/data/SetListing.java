@@ -58,13 +58,11 @@ final class SetListing implements Listing.Source {
     int visited = operation == SetOperation.UNION ? sets.size() : 1;
     for (full = false; !full && current < visited; ) {
       Members set = sets.get(current);
+      int end = operation == SetOperation.UNION ? current : sets.size();
       // A union takes a member from the first set that has it.
       List<Predicate<byte[]>> others = new ArrayList<>();
-      for (Members other :
-          operation == SetOperation.UNION
-              ? sets.subList(0, current)
-              : sets.subList(1, sets.size())) {
-        others.add(others.size() < MERGED_MAX ? other.containsNamesOf(set) : other::contains);
+      for (int i = operation == SetOperation.UNION ? 0 : 1; i < end && set.size() > 0; i++) {
+        others.add(i < MERGED_MAX ? sets.get(i).containsNamesOf(set) : sets.get(i)::contains);
       }
       set.visitAfter(
           last,
