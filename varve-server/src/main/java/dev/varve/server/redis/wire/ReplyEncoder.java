@@ -65,6 +65,7 @@ public final class ReplyEncoder {
     return bytes;
   }
 
+  @SuppressWarnings("IfChainToSwitch") // Class checks are cheaper for the most common replies.
   public void encode(Reply reply, boolean resp3) {
     if (reply instanceof Reply.Bulk bulk) {
       encodeBulk(bulk);
