@@ -12,6 +12,8 @@ import dev.varve.fs.FaultRule;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.kv.Snapshot;
+import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
@@ -39,20 +41,20 @@ final class ThrottledCommitTest {
                         FaultRule.path(".*\\.sst.*").and(FaultRule.kind(FileOperation.Kind.SYNC)))
                     .then(new Fault.Slow(Duration.ofMillis(250))));
     StoreOptions options = StoreOptions.defaults().with("memory", "8MiB");
-    try (Database database =
-            Database.owning(
-                Varve.builder(Path.of("/db")).fileSystem(slow).options(options).open());
-        Session session = database.session()) {
+    Store store = Varve.builder(Path.of("/db")).fileSystem(slow).options(options).open();
+    // Without a snapshot, overwrites reuse the memtable's space and may never fill it.
+    try (Database database = Database.owning(store);
+        Session session = database.session();
+        Snapshot _ = store.snapshot()) {
       run(session, "CREATE TABLE t (id int PRIMARY KEY, body text) WITH (engine = lsm)");
       run(session, "INSERT INTO t (id) SELECT generate_series(1, " + rows + ")");
       FutureTask<Void> work =
-          new FutureTask<>(
-              () -> {
-                for (int i = 0; i < updates; i++) {
-                  run(session, "UPDATE t SET body = repeat('x', 600) || " + i);
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            for (int i = 0; i < updates; i++) {
+              run(session, "UPDATE t SET body = repeat('x', 600) || " + i);
+            }
+            return null;
+          });
       long[] writer = {Thread.ofPlatform().start(work).threadId()};
       boolean throttled = false;
       for (; !work.isDone(); Thread.sleep(2)) {
