@@ -3,6 +3,7 @@ package dev.varve.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.command.Args;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Checks clients' histories for linearizability while real processes suffer faults. The seed fixes
 /// the faults, but not the timing. A failed run keeps the nodes' files and logs.
 final class FaultTest {
-  static final int BALLAST_MIB = Integer.getInteger("varve.ballast", 0);
+  private static final int BALLAST_MIB = Integer.getInteger("varve.ballast", 0);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -121,7 +122,8 @@ final class FaultTest {
   /// Stores this many MiB that do not compress, so that the data exceeds the nodes' heaps.
   private static void addBallast(ProcessCluster cluster, int mebibytes) {
     Random random = new Random(0);
-    for (int stored = 0; stored < mebibytes; ) {
+    for (int stored = 0, attempt = 1; stored < mebibytes; attempt++) {
+      assertTrue(attempt <= 20, "the cluster keeps rejecting the ballast");
       try (RespClient leader = Nodes.connect(cluster.port(cluster.awaitHealthy()))) {
         for (boolean accepted = true; accepted && stored < mebibytes; stored += accepted ? 1 : 0) {
           for (int i = 0; i < 128; i++) {

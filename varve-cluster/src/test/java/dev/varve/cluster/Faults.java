@@ -70,10 +70,8 @@ record Faults(ProcessCluster cluster, Workload workload, Random random) {
     var _ = cluster.awaitHealthy();
     IntStream.range(0, Workload.KEYS).forEach(key -> workload.writeThrough(cluster.members, key));
     Duration recovery = Duration.ofNanos(System.nanoTime() - healed);
-    // A node that has lost its disk must copy all data, for which it gets 10 MiB a second.
-    long copyMillis = kind == Kind.LOSE_DISK ? 100L * FaultTest.BALLAST_MIB : 0;
     assertTrue(
-        recovery.compareTo(RECOVERY_MAX.plusMillis(copyMillis)) <= 0,
+        recovery.compareTo(RECOVERY_MAX) <= 0,
         () -> "recovering from " + kind + " took " + recovery);
   }
 

@@ -61,8 +61,8 @@ public final class LsmEngine implements Engine {
    *     the read. What the files of the state lack of older revisions lay behind what was visible
    *     when they were written, which was before. */
 
-  /// With a limit on the write buffer, a memtable is full after this many writes. Recovery replays
-  /// about a million a second, however little space they take.
+  /// With a limit on the write buffer, a memtable is full after this many writes. Recovery must
+  /// replay each one, however little space they take.
   private static final long LIMITED_WRITES_MAX = 600_000;
 
   private static final int LOOKUPS = 16;
@@ -80,7 +80,6 @@ public final class LsmEngine implements Engine {
   private final LookupPool lookups = new LookupPool(LOOKUPS);
   private final LongAdder memtableGets = new LongAdder();
   private volatile long bufferLimit = Long.MAX_VALUE;
-  private volatile long writesLimit = Long.MAX_VALUE;
   private final AtomicLong writtenBytes = new AtomicLong();
 
   /** How many memtables were sealed since they were full. */
@@ -184,7 +183,7 @@ public final class LsmEngine implements Engine {
     Memtable active = state.now().active();
     // Reused space counts too, since recovery must replay everything that is not flushed.
     if (active.memoryBytes() >= bufferLimit
-        || active.writes() >= writesLimit
+        || (bufferLimit != Long.MAX_VALUE && active.writes() >= LIMITED_WRITES_MAX)
         || active.memoryBytes() + active.reusedBytes() / 2 >= settings.memtableBytes()) {
       state.seal();
       long _ = filled.incrementAndGet();
@@ -222,7 +221,6 @@ public final class LsmEngine implements Engine {
   @Override
   public void limitWriteBuffer(long bytes) {
     bufferLimit = bytes;
-    writesLimit = LIMITED_WRITES_MAX;
   }
 
   @Override

@@ -80,7 +80,6 @@ final class MergingCursor implements EngineCursor {
     this.deleted = deleted;
     this.from = range.from();
     this.to = range.to();
-
     this.sequence = sequence;
     this.name = name;
     this.files = state.files();

@@ -92,6 +92,8 @@ public final class Entry {
     setString(value, time, false);
   }
 
+  /// Replaces a value like [#setString(byte[], long)].
+  ///
   /// @param similar whether the value probably differs little from the one that it replaces
   public void setString(byte[] value, long time, boolean similar) {
     int reused = type == Type.STRING ? Blocks.reusable(this, value.length) : 0;

@@ -27,7 +27,6 @@ public enum Shortcut {
   /// A long string overwrites the blocks of the one that it replaces; `BITOP` only those that
   /// differ.
   REUSED_BLOCKS,
-
   /// A hot value logs the changes of its pages, and writes the pages back later.
   CHANGE_LOG,
   /// A repeated simple query of a PostgreSQL client reuses the description of its columns.

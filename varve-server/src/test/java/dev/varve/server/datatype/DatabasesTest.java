@@ -369,6 +369,9 @@ class DatabasesTest {
     assertEquals(
         "a2" + numbers + "00000011" + "05020301020708" + "a201ac0201" + "03040109" + "04",
         HexFormat.of().formatHex(record));
+    assertEquals(
+        new ChangeLog.Position(3, 4, 5, record, record.length - edits.length(), edits.length()),
+        Header.of(record).log());
     assertArrayEquals(record, Header.of(record).encode(new byte[0]));
   }
 

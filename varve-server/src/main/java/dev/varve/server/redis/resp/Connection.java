@@ -48,7 +48,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
   private final ServerStats stats;
   private final RequestParser parser;
   private final Round round;
-
   private final ReplyEncoder encoder;
   private final Queue<ByteBuf> unparsed = new ArrayDeque<>(1);
   private final CompressedInput readAhead = new CompressedInput();
@@ -74,7 +73,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements Transport
     this.channel = channel;
     securing = channel.pipeline().get(SslHandler.class) != null;
     this.round = Round.of(service, channel.eventLoop());
-
     this.encoder = new ReplyEncoder(round.scratch, this::write);
     this.stats = service.stats();
     this.parser = new RequestParser(service.config().number(Setting.MAX_REQUEST));

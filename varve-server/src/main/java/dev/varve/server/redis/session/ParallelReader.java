@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A read that fails here, for any reason, is left to the ordinary path.
 ///
-/// @threads one event loop
+/// @threads one event loop, or the shard's thread for [Busy]
 public final class ParallelReader {
   private static final long READ_BYTES_MAX = 1 << 20;
   private static final long TURN_NANOS = 2_000_000;
@@ -61,7 +61,6 @@ public final class ParallelReader {
     }
     long began = System.nanoTime();
     Output output = new Output(null, Output.OnFailure.REPLACE, session.resp3);
-
     Snapshot source = null;
     try {
       source = current();
@@ -77,7 +76,6 @@ public final class ParallelReader {
       return false;
     }
     assert service.tuning.marks.hit(Threshold.PARALLEL_READ_LOAD);
-
     session.replies.sendWhen(source.durable, output, began);
     return true;
   }
