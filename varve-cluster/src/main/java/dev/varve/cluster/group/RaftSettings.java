@@ -11,6 +11,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.concurrent.DefaultFixedThreadsExecutorGroupFactory;
 import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import dev.varve.cluster.net.SnapshotFiles;
 import dev.varve.cluster.net.TimeLimits;
 import dev.varve.cluster.storage.RaftLog;
 import dev.varve.cluster.storage.Snapshots;
@@ -51,7 +52,7 @@ record RaftSettings(RaftLog log, Votes votes, Snapshots snapshots) implements JR
     raft.setMaxReplicatorInflightMsgs(3);
     raft.setMaxLogsInMemoryBytes(Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16));
     raft.setDisruptorBufferSize(4096);
-    raft.setMaxByteCountPerRpc(384 << 10);
+    raft.setMaxByteCountPerRpc(SnapshotFiles.PIECE_BYTES);
   }
 
   @Override

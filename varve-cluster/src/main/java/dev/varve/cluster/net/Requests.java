@@ -107,8 +107,10 @@ final class Requests {
           new TimeoutNowRequestProcessor(workers).handleRequest(responder, now);
       case RpcRequests.InstallSnapshotRequest install ->
           new InstallSnapshotRequestProcessor(workers).handleRequest(responder, located(install));
-      case RpcRequests.GetFileRequest file ->
-          new GetFileRequestProcessor(workers).handleRequest(responder, file);
+      case RpcRequests.GetFileRequest file -> {
+        SnapshotFiles.prepare(file);
+        new GetFileRequestProcessor(workers).handleRequest(responder, file);
+      }
       default -> throw new IllegalArgumentException("not a request: " + request.getClass());
     }
   }
