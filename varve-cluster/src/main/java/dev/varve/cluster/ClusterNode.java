@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -275,11 +276,14 @@ public final class ClusterNode implements AutoCloseable {
     ShardStore first = replicas.first().data();
     replicas.forEachOpen(replica -> {
       membership(replica).tick(first.layout(), first.members());
+      List<Boolean> current =
+          peers.recent().stream()
+              .flatMap(report -> report.group(replica.shard()).stream())
+              .map(group -> group.fresh())
+              .toList();
       replica.tick(
-          replica.leads()
-              && peers.recent().stream()
-                  .flatMap(report -> report.group(replica.shard()).stream())
-                  .anyMatch(group -> !group.fresh()),
+          replica.leads() && current.contains(false),
+          Collections.frequency(current, true),
           peers.recent().stream()
               .filter(report -> report.group(replica.shard()).isPresent())
               .map(Report::quota)

@@ -46,6 +46,9 @@ public final class Replica implements AutoCloseable {
   /// of the snapshot.
   private static final int CATCH_UP_FACTOR = 16;
 
+  /// A snapshot waits for an absent member until the log has the data's size divided by this.
+  private static final int ABSENCE_DIVISOR = 8;
+
   /// An idle replica with enough space inspects its store once in this many ticks.
   private static final int QUIET_TICKS = 5;
 
@@ -195,8 +198,9 @@ public final class Replica implements AutoCloseable {
   /// Does the periodic work, on one thread. Truncating the log while a peer is catching up could
   /// force it to install one snapshot after another.
   ///
+  /// @param currentPeers how many other replicas have recently reported that they are current
   /// @param quotas those of the other nodes that have a replica of this shard
-  public void tick(boolean peerIsCatchingUp, List<Quota> quotas) {
+  public void tick(boolean peerIsCatchingUp, long currentPeers, List<Quota> quotas) {
     proposer.flush();
     probeFreshness();
     boolean inspects =
@@ -212,7 +216,7 @@ public final class Replica implements AutoCloseable {
     if (!leads()) {
       archivedThrough = Long.MAX_VALUE;
     }
-    if ((isSnapshotDue(peerIsCatchingUp) && !waitsForArchive())
+    if ((isSnapshotDue(peerIsCatchingUp) && !waitsForArchive() && !waitsForMember(currentPeers))
         || (reclaiming && !peerIsCatchingUp)) {
       node.snapshot(_ -> {});
     }
@@ -251,6 +255,15 @@ public final class Replica implements AutoCloseable {
     long logged = machine.bytesSinceSnapshot.get();
     return archivedThrough < machine.snapshotIndex
         && logged / CATCH_UP_FACTOR < tuning.snapshotAfter().bytes()
+        && space.allowsLog(logged);
+  }
+
+  /// Returns whether to keep the log for a member that is away, which would otherwise have to copy
+  /// all data. Followers do so too, since any may lead when it returns.
+  private boolean waitsForMember(long currentPeers) {
+    long logged = machine.bytesSinceSnapshot.get();
+    return currentPeers + 1 < data().members().stream().filter(each -> !each.isRemoved()).count()
+        && logged < data().usedBytes() / ABSENCE_DIVISOR
         && space.allowsLog(logged);
   }
 

@@ -75,6 +75,7 @@ public final class ShardStore implements AutoCloseable {
 
   private volatile long applied;
   private volatile boolean nearlyFull;
+  private volatile long usedBytes;
   private volatile List<Member> members;
   private volatile Layout layout;
   private volatile @Nullable Charter charter;
@@ -273,9 +274,11 @@ public final class ShardStore implements AutoCloseable {
     }
   }
 
-  /// Returns the disk space that the store has for new data, and updates [#isNearlyFull].
+  /// Returns the disk space that the store has for new data, and updates [#isNearlyFull] and
+  /// [#usedBytes].
   public long measureSpace() {
     DiskSpace space = store.diskSpace();
+    usedBytes = space.usedBytes();
     // The store starts to reclaim space at twice this amount.
     nearlyFull = space.availableBytes() <= space.reserveBytes() / 8;
     return space.availableBytes();
@@ -287,6 +290,11 @@ public final class ShardStore implements AutoCloseable {
         .flatMap(Keyspace::engineMove)
         .filter(move -> move.obstacle() == null)
         .isPresent();
+  }
+
+  /// Returns the size of the store's files.
+  public long usedBytes() {
+    return usedBytes;
   }
 
   public boolean isNearlyFull() {
