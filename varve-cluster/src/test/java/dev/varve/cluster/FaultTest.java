@@ -3,10 +3,13 @@ package dev.varve.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
+import dev.varve.kv.Store;
+import dev.varve.server.VarveServer;
 import dev.varve.server.cluster.LayoutStatus;
 import dev.varve.server.command.Args;
+import dev.varve.server.config.ServerConfig;
 import dev.varve.server.redis.client.RespClient;
 import dev.varve.server.reply.Reply;
 import java.io.IOException;
@@ -33,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// the faults, but not the timing. A failed run keeps the nodes' files and logs.
 final class FaultTest {
   private static final int BALLAST_MIB = Integer.getInteger("varve.ballast", 0);
+  private static final int HEAP_MIB_MIN = 128;
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -76,8 +80,10 @@ final class FaultTest {
     for (Faults.Kind kind : Faults.Kind.values()) {
       kinds.addAll(Collections.nCopies(count < 20 ? 1 : kind.weight, kind));
     }
-    try (ProcessCluster cluster = new ProcessCluster(directory, ProcessCluster.LIGHT, Bug.NONE)) {
-      addBallast(cluster, BALLAST_MIB);
+    if (BALLAST_MIB > 0) {
+      addBallast(directory.resolve("node-0"), BALLAST_MIB);
+    }
+    try (ProcessCluster cluster = new ProcessCluster(directory, jvmFlags(), Bug.NONE)) {
       Workload workload = new Workload(cluster);
       try (workload) {
         workload.start(seed);
@@ -119,27 +125,29 @@ final class FaultTest {
     }
   }
 
-  /// Stores this many MiB that do not compress, so that the data exceeds the nodes' heaps.
-  private static void addBallast(ProcessCluster cluster, int mebibytes) {
+  /// With ballast, a node's heap is a tenth of the data. It then needs the optimizing compiler,
+  /// since only that uses the processor's AES instructions for a copy of the data.
+  private static String jvmFlags() {
+    return BALLAST_MIB == 0
+        ? ProcessCluster.LIGHT
+        : ProcessCluster.TUNED + " -Xmx" + Math.max(HEAP_MIB_MIN, BALLAST_MIB / 10) + "m";
+  }
+
+  /// Gives the founding node this many MiB of Redis strings that do not compress.
+  private static void addBallast(Path founder, int mebibytes) throws IOException {
     Random random = new Random(0);
-    for (int stored = 0, attempt = 1; stored < mebibytes; attempt++) {
-      assertTrue(attempt <= 20, "the cluster keeps rejecting the ballast");
-      try (RespClient leader = Nodes.connect(cluster.port(cluster.awaitHealthy()))) {
-        for (boolean accepted = true; accepted && stored < mebibytes; stored += accepted ? 1 : 0) {
-          for (int i = 0; i < 128; i++) {
-            byte[] value = new byte[8192];
-            random.nextBytes(value);
-            leader.send(
-                new Args(
-                    new byte[][] {
-                      "SET".getBytes(UTF_8), ("ballast:" + stored + ":" + i).getBytes(UTF_8), value
-                    }));
-          }
-          leader.flush();
-          for (int i = 0; i < 128; i++) {
-            accepted &= leader.read().equals(Reply.OK);
-          }
+    ServerConfig config = ServerConfig.defaults().with("port", "0").with("http-port", "off");
+    try (Store store = Varve.open(founder);
+        VarveServer server = VarveServer.start(store, config);
+        RespClient client = Nodes.connect(server.port())) {
+      for (int stored = 0; stored < mebibytes; stored++) {
+        byte[][] words = new byte[1 + 2 * 128][8192];
+        words[0] = "MSET".getBytes(UTF_8);
+        for (int i = 1; i < words.length; i += 2) {
+          words[i] = ("ballast:" + stored + ":" + i).getBytes(UTF_8);
+          random.nextBytes(words[i + 1]);
         }
+        assertEquals(Reply.OK, client.call(new Args(words)));
       }
     }
   }

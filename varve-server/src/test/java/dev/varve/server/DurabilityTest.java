@@ -12,6 +12,7 @@ import dev.varve.fs.FaultRule;
 import dev.varve.fs.FileOperation;
 import dev.varve.fs.FileSystem;
 import dev.varve.fs.MemoryFileSystem;
+import dev.varve.fs.OsFileSystem;
 import dev.varve.fs.SyncFailure;
 import dev.varve.kv.ByteSize;
 import dev.varve.kv.ProgressListener;
@@ -23,11 +24,13 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -39,12 +42,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that kills, power cuts and disk faults lose no acknowledged write and split no
-/// transaction.
+/// transaction. With `-Dvarve.ballast=MIB`, the store holds that much other data.
 @Timeout(900)
 @Tag("slow")
 final class DurabilityTest {
   private static final int WRITERS = 4;
   private static final int COUNTERS = 20;
+  private static final int BALLAST_MIB = Integer.getInteger("varve.ballast", 1);
+  private static final int BALLAST_VALUE_BYTES = 8192;
+  private static final int BALLAST_KEYS = BALLAST_MIB * ((1 << 20) / BALLAST_VALUE_BYTES);
   private static final String SUM_OF_SCORES =
 """
 local all, sum = redis.call('ZRANGE', KEYS[1], 0, -1, 'WITHSCORES'), 0
@@ -82,7 +88,29 @@ return sum
     kill(50);
   }
 
+  private void addBallast(FileSystem files) {
+    try (TestServer server =
+        new TestServer(
+            Varve.open(files, directory, StoreOptions.defaults(), ProgressListener.NONE))) {
+      TestClient client = server.connect();
+      for (int first = 0; first < BALLAST_KEYS; first += 128) {
+        List<String> words = new ArrayList<>(List.of("MSET"));
+        IntStream.range(first, first + 128)
+            .forEach(key -> words.addAll(List.of("ballast" + key, ballast(key))));
+        assertEquals(Reply.OK, client.resp.call(words.toArray(String[]::new)));
+      }
+    }
+  }
+
+  /// Returns a value that LZ4 does not compress.
+  private static String ballast(int key) {
+    byte[] bytes = new byte[BALLAST_VALUE_BYTES / 4 * 3];
+    new SplittableRandom(key).nextBytes(bytes);
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+
   private void kill(int times) throws Exception {
+    addBallast(OsFileSystem.INSTANCE);
     for (int i = 0; i < times; i++) {
       Process process =
           new ProcessBuilder(
@@ -118,6 +146,7 @@ return sum
   @Test
   void power_cuts() throws Exception {
     MemoryFileSystem disk = new MemoryFileSystem();
+    addBallast(disk);
     FaultRule slowSync = FaultRule.when(SYNCS).then(new Fault.Slow(Duration.ofMillis(3)));
     Map<MemoryFileSystem, long[]> cuts = new LinkedHashMap<>();
     try (TestServer server = serve(new FaultFileSystem(disk).with(slowSync))) {
@@ -137,12 +166,11 @@ return sum
             server.server.close();
           });
     }
-    cuts.forEach(
-        (image, floors) -> {
-          try (TestServer server = serve(image)) {
-            check(server.server.port(), floors);
-          }
-        });
+    cuts.forEach((image, floors) -> {
+      try (TestServer server = serve(image)) {
+        check(server.server.port(), floors);
+      }
+    });
   }
 
   @Test
@@ -243,6 +271,9 @@ return sum
 
   private static void check(int port, long[] floors) {
     try (TestClient client = new TestClient(port)) {
+      for (int key = 0; key < BALLAST_KEYS; key += BALLAST_KEYS / 64) {
+        client.expect("GET ballast" + key, ballast(key));
+      }
       long total = 0;
       for (int id = 0; id < WRITERS; id++) {
         long count = Long.parseLong(client.call("INCRBY count" + id + " 0"));
