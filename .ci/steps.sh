@@ -124,6 +124,11 @@ check_examples() {
   examples/run
 }
 
+check_recipes() {
+  step "the recipes for Quarkus and Keycloak"
+  examples/run recipes
+}
+
 check_python() {
   install_programs
   step "the Python package"
