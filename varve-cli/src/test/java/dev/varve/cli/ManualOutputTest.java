@@ -21,6 +21,7 @@ final class ManualOutputTest {
         "tutorials/memory.md",
         "data/loading.md",
         "reference/cli.md",
+        "reference/ddl.md",
         "reference/types.md",
         "search/search.md",
         "search/spatial.md",
