@@ -37,8 +37,8 @@ final class AbsentMemberTest {
       cluster.stop(1);
       for (int i = 0; i < 6; i++) {
         write(cluster);
-        Waits.pause(
-            Duration.ofMillis(400)); // Each write is enough for a snapshot at the next tick.
+        // Each write is enough for a snapshot at the next tick.
+        Waits.pause(Duration.ofMillis(400));
       }
       cluster.start(1);
       cluster.awaitHealthy(1);
