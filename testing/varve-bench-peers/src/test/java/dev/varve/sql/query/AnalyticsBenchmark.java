@@ -90,7 +90,9 @@ public final class AnalyticsBenchmark {
         benchmark.load(benchmark.workload.peer(), directory, generated);
       }
       if (ROUNDS > 0) {
-        benchmark.measure();
+        try (var _ = Boolean.getBoolean("compilations") ? new Compilations() : null) {
+          benchmark.measure();
+        }
       }
       benchmark.print();
       if (!benchmark.differences.isEmpty()) {
