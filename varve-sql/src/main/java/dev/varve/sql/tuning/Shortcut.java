@@ -35,6 +35,12 @@ public enum Shortcut {
   /// A grouping looks up only the first of adjacent rows with identical keys.
   KEY_RUNS,
 
+  /// `ASOF JOIN` looks up its right rows in memory, instead of sorting both sides.
+  AS_OF_TABLE,
+
+  /// `sum` stops counting values once each group has one.
+  UNCOUNTED_SUMS,
+
   /// `DISTINCT` of one column looks up each code of a dictionary once.
   SEEN_CODES,
 

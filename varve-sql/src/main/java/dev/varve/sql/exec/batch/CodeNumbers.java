@@ -62,6 +62,16 @@ public final class CodeNumbers {
 
   private void learn(ColumnVector column, int size, int ofNull, int[] scratch) {
     rows = Batch.fit(rows, size);
+    int count = findMissing(column, size, ofNull);
+    missing.clear().reserve(count);
+    Vectors.select(column, rows, count, missing.columns[0]);
+    missing.size = count;
+    lookup.accept(missing, scratch);
+    remember(column, count, ofNull, scratch);
+  }
+
+  /// Lists one row for each unknown code.
+  private int findMissing(ColumnVector column, int size, int ofNull) {
     int count = 0;
     for (int row = 0; row < size; row++) {
       int code = column.nulls[row] ? ofNull : column.codes[row];
@@ -70,12 +80,12 @@ public final class CodeNumbers {
         rows[count++] = row;
       }
     }
-    missing.clear().reserve(count);
-    Vectors.select(column, rows, count, missing.columns[0]);
-    missing.size = count;
-    lookup.accept(missing, scratch);
+    return count;
+  }
+
+  private void remember(ColumnVector column, int count, int ofNull, int[] numbers) {
     for (int i = 0; i < count; i++) {
-      known[column.nulls[rows[i]] ? ofNull : column.codes[rows[i]]] = scratch[i];
+      known[column.nulls[rows[i]] ? ofNull : column.codes[rows[i]]] = numbers[i];
     }
   }
 }

@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// that remembers the key's number. Integers that come in long runs, such as the buckets of a time
 /// series, get a new position for each run.
 public final class GroupFinder {
-  private static final int CELLS_MAX = 1 << 16;
+  /// So many cells are always allowed. More must not take more memory than the known keys do.
+  private static final int FREE_CELLS = 1 << 16;
+
+  private static final int CELLS_PER_KEY = 8;
+  private static final int CELLS_MAX = 1 << 22;
   private static final int RUN_SAMPLE = 32;
   private static final int NUMBERED_TEXTS_MAX = 2048;
 
@@ -79,7 +83,7 @@ public final class GroupFinder {
 
   /// Stores each row's key number in `numbers`, and adds the unknown keys.
   public void find(Batch batch, int[] numbers) {
-    credit = Math.min(credit + batch.size, CELLS_MAX);
+    credit = Math.min(credit + batch.size, FREE_CELLS);
     Batch keys = ready || credit > 0 ? withIntegers(batch, numbers) : null;
     ready =
         keys != null && ((ready && locate(keys)) || (credit > 0 && setUp(keys) && locate(keys)));
@@ -173,17 +177,21 @@ public final class GroupFinder {
     missingRows = Batch.fit(missingRows, size);
     missingNumbers = Batch.fit(missingNumbers, size);
     numbers[0] = 1;
+    int count = numberRuns(numbers, size);
+    missing = missing != null ? missing : new Batch(types);
+    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
+    Vectors.pick(missingNumbers, numbers, 0, size, numbers, 0);
+  }
+
+  /// Replaces the marks by the numbers of their runs, lists the runs' first rows and counts them.
+  private int numberRuns(int[] marks, int size) {
     int count = 0;
     for (int row = 0; row < size; row++) {
       missingRows[count] = row;
-      count += numbers[row];
-      numbers[row] = count - 1;
+      count += marks[row];
+      marks[row] = count - 1;
     }
-    missing = missing != null ? missing : new Batch(types);
-    table.find(missing.select(batch, missingRows, count), missingNumbers, true);
-    for (int row = 0; row < size; row++) {
-      numbers[row] = missingNumbers[numbers[row]];
-    }
+    return count;
   }
 
   /// Sets the mark of each row whose value may differ from that of the row before, and returns the
@@ -231,7 +239,8 @@ public final class GroupFinder {
     missing = missing != null ? missing : new Batch(types);
     table.find(missing.select(batch, missingRows, count), missingNumbers, true);
     remember(count);
-    credit = Math.max(-CELLS_MAX, credit - (count > batch.size - batch.size / 16 ? 8L * count : 0));
+    credit =
+        Math.max(-FREE_CELLS, credit - (count > batch.size - batch.size / 16 ? 8L * count : 0));
   }
 
   private int findMissing(int size) {
@@ -364,7 +373,7 @@ public final class GroupFinder {
                   : CELLS_MAX + 1;
       total *= spans[c];
     }
-    if (total > CELLS_MAX) {
+    if (total > Math.clamp((long) CELLS_PER_KEY * table.size(), FREE_CELLS, CELLS_MAX)) {
       Arrays.fill(dictionaries, null);
       credit = -8L * tuning.get(Threshold.GROUP_ARRAY_ROWS);
       return false;

@@ -113,9 +113,7 @@ public final class KeyTable {
     } else if (add && repeats) {
       findByColumn(batch, numbers);
     } else {
-      for (int row = 0; row < batch.size; row++) {
-        numbers[row] = findRow(batch, row, numbers[row], add);
-      }
+      findRows(batch, numbers, add);
     }
     if (add) {
       repeats = 2 * (keys.size - before) < batch.size;
@@ -125,6 +123,12 @@ public final class KeyTable {
       for (int c = 0; c < packed.length; c++) {
         bytes += packed[c] != null ? 0 : Vectors.bytes(keys.columns[c], before, keys.size);
       }
+    }
+  }
+
+  private void findRows(Batch batch, int[] numbers, boolean add) {
+    for (int row = 0; row < batch.size; row++) {
+      numbers[row] = findRow(batch, row, numbers[row], add);
     }
   }
 
@@ -180,6 +184,10 @@ public final class KeyTable {
         checkOthers(column, c, batch.size);
       }
     }
+    findRest(batch, numbers);
+  }
+
+  private void findRest(Batch batch, int[] numbers) {
     for (int row = 0; row < batch.size; row++) {
       numbers[row] = firsts[row] >= 0 ? firsts[row] : findRow(batch, row, numbers[row], true);
     }

@@ -30,7 +30,7 @@ abstract class RowIndex {
 
   private final int size;
 
-  private RowIndex(int size) {
+  RowIndex(int size) {
     this.size = size;
   }
 
@@ -61,7 +61,7 @@ abstract class RowIndex {
     return next;
   }
 
-  private static void dropNulls(ColumnVector key, int size, int[] matches) {
+  static void dropNulls(ColumnVector key, int size, int[] matches) {
     for (int row = 0; key.hasNulls && row < size; row++) {
       matches[row] = key.nulls[row] ? -1 : matches[row];
     }

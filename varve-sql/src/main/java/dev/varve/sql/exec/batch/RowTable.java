@@ -2,6 +2,7 @@ package dev.varve.sql.exec.batch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.varve.sql.plan.Rel;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
@@ -21,6 +22,7 @@ public final class RowTable {
   private final Workspace.Account memory;
   private final Batch rows;
   private final int keyCount;
+  private Rel.@Nullable Band band;
   private long bytes;
   private @Nullable RowIndex index;
   private int @Nullable [] next;
@@ -33,12 +35,19 @@ public final class RowTable {
     rows = new Batch(types);
   }
 
+  /// Makes the last key a point, of which a search finds the closest; see [ClosestIndex].
+  public RowTable findingClosest(Rel.Band with) {
+    band = with;
+    return this;
+  }
+
   /// Reads rows until the source ends, or returns false when memory runs out. Call it once.
   public boolean load(Source source) {
     for (Batch batch = source.next(); batch != null; batch = source.next()) {
       rows.append(batch, 0, batch.size);
       bytes += rows.bytes(rows.size - batch.size, rows.size);
       bytes += (long) RowIndex.BYTES_PER_ROW * batch.size;
+      bytes += band == null ? 0 : (long) ClosestIndex.EXTRA_BYTES_PER_ROW * batch.size;
       if (!memory.resize(bytes)) {
         return false;
       }
@@ -48,7 +57,10 @@ public final class RowTable {
 
   /// Makes the rows that were loaded searchable.
   public RowTable index() {
-    index = RowIndex.of(rows, keyCount, workspace.workers(rows.size));
+    index =
+        band == null
+            ? RowIndex.of(rows, keyCount, workspace.workers(rows.size))
+            : new ClosestIndex(rows, keyCount - 1, band, workspace);
     next = index.next;
     return this;
   }

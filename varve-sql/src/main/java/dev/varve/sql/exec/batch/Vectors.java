@@ -112,7 +112,8 @@ public final class Vectors {
     }
   }
 
-  private static void pick(int[] from, int[] rows, int start, int count, int[] to, int at) {
+  /// Stores the elements at some positions. `to` may be `rows`, or `from` if the positions ascend.
+  public static void pick(int[] from, int[] rows, int start, int count, int[] to, int at) {
     for (int i = 0; i < count; i++) {
       to[at + i] = from[rows[start + i]];
     }
@@ -192,6 +193,18 @@ public final class Vectors {
   public static void fillNulls(ColumnVector vector, int at, int count) {
     Arrays.fill(vector.nulls, at, at + count, true);
     vector.hasNulls = true;
+  }
+
+  /// Sets some values to null, also in a vector of codes.
+  public static void setNulls(ColumnVector vector, int[] rows, int count) {
+    for (int i = 0; i < count; i++) {
+      if (vector.dictionary == null) {
+        vector.set(rows[i], null);
+      } else {
+        vector.nulls[rows[i]] = true;
+        vector.hasNulls = true;
+      }
+    }
   }
 
   /// Estimates the heap that values occupy in a growing batch, including its spare capacity.

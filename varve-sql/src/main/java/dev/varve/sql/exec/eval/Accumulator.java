@@ -19,6 +19,9 @@ public abstract class Accumulator {
   /// The number of values that each group has received.
   long[] counts = {};
 
+  /// The most groups that [#reserve] was called for.
+  int groupCount;
+
   /// The heap used by values that the groups refer to.
   long valueBytes;
 
@@ -55,7 +58,7 @@ public abstract class Accumulator {
     return switch (function) {
       case COUNT -> new Accumulators.Count(args);
       case SUM, AVG, SUM_OR_NULL, AVG_OR_NULL ->
-          new Sum(args, call.args().getFirst().type(), call.result().type(), function);
+          new Sum(args, call.args().getFirst().type(), call.result().type(), function, tuning);
       case MIN -> new Accumulators.Extreme(args, call.result().type(), -1);
       case MAX -> new Accumulators.Extreme(args, call.result().type(), 1);
       case VAR_SAMP, VAR_POP, STDDEV_SAMP, STDDEV_POP -> new Accumulators.Variance(args, function);
@@ -66,6 +69,7 @@ public abstract class Accumulator {
 
   /// Makes space for groups with numbers below `groups`.
   public final void reserve(int groups) {
+    groupCount = Math.max(groupCount, groups);
     if (groups > counts.length) {
       counts = Arrays.copyOf(counts, Math.max(groups, counts.length + counts.length / 2));
       grow(counts.length);

@@ -52,6 +52,12 @@ class Calculation extends Evaluator {
       Numbers.addNulls(b, out, size);
       return out;
     }
+    return computeEach(a, b, rows, count, out);
+  }
+
+  private ColumnVector computeEach(
+      ColumnVector a, ColumnVector b, int[] rows, int count, ColumnVector out) {
+    boolean integers = left.type.isInteger() && right.type.isInteger();
     for (int i = 0; i < count; i++) {
       int row = rows[i];
       if (a.nulls[row] || b.nulls[row]) {

@@ -1,6 +1,7 @@
 package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
+import dev.varve.sql.exec.batch.Vectors;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
 import java.util.Arrays;
@@ -24,17 +25,19 @@ abstract class Condition extends Evaluator {
     rest = Batch.fit(rest, count);
     Arrays.fill(out.longs, 0, rows[count - 1] + 1, 0);
     int found = select(true, batch, rows, count, hits);
-    for (int i = 0; i < found; i++) {
-      out.longs[hits[i]] = 1;
-    }
+    setTrue(out.longs, hits, found);
     int left = Selections.subtract(rows, count, hits, found, rest);
     left =
         left == 0
             ? 0
             : Selections.subtract(rest, left, hits, select(false, batch, rest, left, hits), rest);
-    for (int i = 0; i < left; i++) {
-      out.set(rest[i], null);
-    }
+    Vectors.setNulls(out, rest, left);
     return out;
+  }
+
+  private static void setTrue(long[] values, int[] rows, int count) {
+    for (int i = 0; i < count; i++) {
+      values[rows[i]] = 1;
+    }
   }
 }

@@ -44,16 +44,21 @@ final class DecimalCalculation extends Calculation {
     if (!(op == '/'
         ? divide(a, b, rows, count, out)
         : computeUnboxed(a, b, out, rows[count - 1] + 1))) {
-      out.clear();
-      long bytes = 0;
-      for (int i = 0; i < count; i++) {
-        Object value = apply(a.get(rows[i]), b.get(rows[i]));
-        out.set(rows[i], value);
-        bytes += Values.size(value);
-        hold(bytes);
-      }
+      computeEach(a, b, rows, count, out);
     }
     return out;
+  }
+
+  private void computeEach(
+      ColumnVector a, ColumnVector b, int[] rows, int count, ColumnVector out) {
+    out.clear();
+    long bytes = 0;
+    for (int i = 0; i < count; i++) {
+      Object value = apply(a.get(rows[i]), b.get(rows[i]));
+      out.set(rows[i], value);
+      bytes += Values.size(value);
+      hold(bytes);
+    }
   }
 
   private boolean computeUnboxed(ColumnVector a, ColumnVector b, ColumnVector out, int size) {

@@ -64,10 +64,21 @@ final class Like extends Evaluator {
       hold(entries.offset(entries.size()) - base);
       bytes = new String(utf8, base, entries.offset(entries.size()) - base, ISO_8859_1);
     }
+    return selectBytes(wanted, literals, entries, column.codes, selected, present);
+  }
+
+  private int selectBytes(
+      boolean wanted,
+      String[] literals,
+      Dictionary entries,
+      int[] codes,
+      int[] selected,
+      int count) {
+    int base = entries.offset(0);
     int found = 0;
-    for (int i = 0; i < present; i++) {
+    for (int i = 0; i < count; i++) {
       int row = selected[i];
-      int code = column.codes[row];
+      int code = codes[row];
       WorkMeter.spendIfLarge(literals.length);
       if (matches(literals, entries.offset(code) - base, entries.offset(code + 1) - base)
           == wanted) {

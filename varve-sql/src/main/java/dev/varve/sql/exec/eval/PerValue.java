@@ -138,12 +138,7 @@ final class PerValue extends Evaluator {
       ColumnVector computed = function.vector(batch, missing, unknown);
       purpose = 1;
       resultEntries = null;
-      for (int i = 0; i < unknown; i++) {
-        Vectors.copyValue(computed, missing[i], known, code[missing[i]]);
-        if (known.layout == SqlType.Layout.OBJECT) {
-          resultBytes += Values.memoryBytes(known.get(code[missing[i]]));
-        }
-      }
+      remember(computed, code, unknown, known);
       hold(resultBytes + 10L * known.capacity());
     }
     ColumnVector out = result(batch);
@@ -153,11 +148,25 @@ final class PerValue extends Evaluator {
     } else if (rows[count - 1] == count - 1) {
       Vectors.gather(known, code, 0, count, out, 0);
     } else {
-      for (int i = 0; i < count; i++) {
-        Vectors.copyValue(known, code[rows[i]], out, rows[i]);
-      }
+      recall(known, code, rows, count, out);
     }
     return out;
+  }
+
+  private void remember(ColumnVector computed, int[] code, int count, ColumnVector known) {
+    for (int i = 0; i < count; i++) {
+      Vectors.copyValue(computed, missing[i], known, code[missing[i]]);
+      if (known.layout == SqlType.Layout.OBJECT) {
+        resultBytes += Values.memoryBytes(known.get(code[missing[i]]));
+      }
+    }
+  }
+
+  private static void recall(
+      ColumnVector known, int[] code, int[] rows, int count, ColumnVector out) {
+    for (int i = 0; i < count; i++) {
+      Vectors.copyValue(known, code[rows[i]], out, rows[i]);
+    }
   }
 
   private void encode(ColumnVector known, int[] code, int[] rows, int count, ColumnVector out) {

@@ -2,6 +2,8 @@ package dev.varve.sql.exec.eval;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Arithmetic;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
@@ -26,9 +28,13 @@ final class Sum extends Accumulator {
   private final SqlType input;
   private final SqlType output;
   private final boolean average;
+  private final Tuning tuning;
 
   /// The groups whose result is null after an overflow, or null if an overflow is an error.
   private final @Nullable BitSet overflowed;
+
+  /// The groups before this one have a value.
+  private int filled;
 
   private long[] longs = {};
   private double[] doubles = {};
@@ -43,8 +49,9 @@ final class Sum extends Accumulator {
   /// had [#scale].
   private byte @Nullable [] shown;
 
-  Sum(int[] args, SqlType input, SqlType output, Intrinsic function) {
+  Sum(int[] args, SqlType input, SqlType output, Intrinsic function, Tuning tuning) {
     super(args);
+    this.tuning = tuning;
     this.input = input;
     this.output = output;
     average = function == Intrinsic.AVG || function == Intrinsic.AVG_OR_NULL;
@@ -123,20 +130,38 @@ final class Sum extends Accumulator {
     if (column.layout == SqlType.Layout.DOUBLE) {
       int count = findPresent(column, batch.size);
       addDoubles(column.doubles, present, count, groups);
+      count(present, count, groups);
     } else if (fitsLongs(column)) {
       int count = findPresent(column, batch.size);
       if (tracksScales(column)) {
         showScales(column, count, groups);
       }
       addLongs(column.longs, present, count, groups);
+      count(present, count, groups);
     } else {
       super.addAll(batch, groups);
     }
   }
 
+  /// A sum only needs to know whether a group has a value. With many groups, each count is a cache
+  /// miss.
+  private void count(int[] rows, int count, int[] groups) {
+    while (filled < groupCount && counts[filled] > 0) {
+      filled++;
+    }
+    if (average || filled < groupCount || !tuning.allows(Shortcut.UNCOUNTED_SUMS)) {
+      increment(counts, rows, count, groups);
+    }
+  }
+
+  private static void increment(long[] counts, int[] rows, int count, int[] groups) {
+    for (int i = 0; i < count; i++) {
+      counts[groups[rows[i]]]++;
+    }
+  }
+
   private void addDoubles(double[] values, int[] rows, int count, int[] groups) {
     double[] sums = doubles;
-    long[] own = counts;
     for (int i = 0; i < count; i++) {
       int group = groups[rows[i]];
       double value = values[rows[i]];
@@ -146,7 +171,6 @@ final class Sum extends Accumulator {
       } else {
         addDouble(group, value);
       }
-      own[group]++;
     }
   }
 
@@ -173,7 +197,6 @@ final class Sum extends Accumulator {
 
   private void addLongs(long[] values, int[] rows, int count, int[] groups) {
     long[] sums = longs;
-    long[] own = counts;
     for (int i = 0; i < count; i++) {
       int group = groups[rows[i]];
       long value = values[rows[i]];
@@ -183,7 +206,6 @@ final class Sum extends Accumulator {
       } else {
         sums[group] = sum;
       }
-      own[group]++;
     }
   }
 
@@ -225,10 +247,7 @@ final class Sum extends Accumulator {
     ColumnVector column = batch.columns[args[0]];
     if (column.layout == SqlType.Layout.DOUBLE) {
       int count = findPresent(column, batch.size);
-      double sum = doubles[0];
-      for (int i = 0; i < count; i++) {
-        sum += column.doubles[present[i]];
-      }
+      double sum = add(doubles[0], column.doubles, present, count);
       if (Double.isFinite(sum)) {
         doubles[0] = sum;
         counts[0] += count;
@@ -243,6 +262,14 @@ final class Sum extends Accumulator {
       return;
     }
     addAll(batch, zeros);
+  }
+
+  private static double add(double start, double[] values, int[] rows, int count) {
+    double sum = start;
+    for (int i = 0; i < count; i++) {
+      sum += values[rows[i]];
+    }
+    return sum;
   }
 
   @Override
@@ -348,6 +375,7 @@ final class Sum extends Accumulator {
   @Override
   public void clear(int group) {
     super.clear(group);
+    filled = Math.min(filled, group);
     if (overflowed != null) {
       overflowed.clear(group);
     }

@@ -150,9 +150,7 @@ final class Filter extends Operator.Pipe {
   @Override
   void fill(int column, int[] rows, int count, ColumnVector into) {
     wanted = Batch.fit(wanted, count);
-    for (int i = 0; i < count; i++) {
-      wanted[i] = selected[rows[i]];
-    }
+    Vectors.pick(selected, rows, 0, count, wanted, 0);
     fetch(column, wanted, count, into);
   }
 

@@ -132,9 +132,13 @@ final class GroupTable {
     }
     for (int i = 0; i < accumulators.length; i++) {
       accumulators[i].reserve(size());
-      for (int row = 0; row < from.size; row++) {
-        accumulators[i].merge(numbers[row], other.accumulators[i], groups[row]);
-      }
+      merge(accumulators[i], other.accumulators[i], groups, from.size);
+    }
+  }
+
+  private void merge(Accumulator into, Accumulator from, int[] groups, int count) {
+    for (int row = 0; row < count; row++) {
+      into.merge(numbers[row], from, groups[row]);
     }
   }
 

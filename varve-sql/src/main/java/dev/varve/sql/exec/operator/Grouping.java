@@ -204,15 +204,19 @@ final class Grouping implements Source {
         distribute(keys, targets.length);
         for (int t = 0; t < targets.length; t++) {
           some.select(keys, rows[t], counts[t]);
-          for (int i = 0; i < counts[t]; i++) {
-            rows[t][i] += first;
-          }
+          shift(rows[t], counts[t], first);
           targets[t].merge(table, some, rows[t]);
         }
       }
       bytes.addAndGet(-table.reportedBytes());
       table.close();
       own = null;
+    }
+
+    private static void shift(int[] numbers, int count, int offset) {
+      for (int i = 0; i < count; i++) {
+        numbers[i] += offset;
+      }
     }
 
     /// Lists the rows for each of some targets. Tables use the low bits of a hash, so this uses the
@@ -226,7 +230,11 @@ final class Grouping implements Source {
       }
       Vectors.hash(batch, shape.keyCount, 0, hashes);
       Arrays.fill(counts, 0);
-      for (int row = 0; row < batch.size; row++) {
+      listRows(batch.size, targets);
+    }
+
+    private void listRows(int size, int targets) {
+      for (int row = 0; row < size; row++) {
         int target = (hashes[row] >>> 27) & (targets - 1);
         rows[target][counts[target]++] = row;
       }
@@ -264,9 +272,7 @@ final class Grouping implements Source {
         table.addKnown(part, Grouping.this::spill);
         return;
       }
-      for (int i = 0; i < part.size; i++) {
-        partHashes[i] = hashes[rows[shard][i]];
-      }
+      Vectors.pick(hashes, rows[shard], 0, part.size, partHashes, 0);
       table.addHashed(part, partHashes);
       account(table);
     }

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the right input does not fit in memory, both are partitioned on disk and joined pair by pair.
 /// If partitioning cannot help, the right input is loaded in pieces and the left is read for each.
-final class HashJoin extends Operator {
+sealed class HashJoin extends Operator permits AsOfJoin {
   private static final int MAX_LEVELS = 4;
 
   private final Environment environment;
-  private final Workspace workspace;
+  final Workspace workspace;
   private final JoinType type;
   private final Operator left;
   private final Operator right;
@@ -42,7 +42,7 @@ final class HashJoin extends Operator {
   private final Operator inMemory;
 
   private JoinProbe.@Nullable Table table;
-  private Source current = EMPTY;
+  Source current = EMPTY;
 
   /// The remaining steps. A step may set [#current] and push further steps.
   private final Deque<Runnable> steps = new ArrayDeque<>();
@@ -105,14 +105,9 @@ final class HashJoin extends Operator {
   @Override
   public void open(long expectedRows) {
     right.open(ALL_ROWS);
-    RowTable rows = new RowTable(workspace, right.types, keyCount);
+    RowTable rows = newTable();
     if (!rows.load(right)) {
-      Supplier<Source> probing =
-          () -> {
-            left.open(ALL_ROWS);
-            return left;
-          };
-      spill(rows, right, probing, keyCount == 0 ? MAX_LEVELS : 0);
+      overflow(rows, right);
       return;
     }
     right.close();
@@ -122,6 +117,25 @@ final class HashJoin extends Operator {
       inMemory.open(expectedRows);
       current = inMemory;
     }
+  }
+
+  RowTable newTable() {
+    return new RowTable(workspace, right.types, keyCount);
+  }
+
+  /// Continues after the first right rows have taken all memory.
+  void overflow(RowTable head, Source rest) {
+    Supplier<Source> probing =
+        () -> {
+          left.open(ALL_ROWS);
+          return left;
+        };
+    spill(head, rest, probing, keyCount == 0 ? MAX_LEVELS : 0);
+  }
+
+  /// Adds the step that comes next.
+  final void push(Runnable step) {
+    steps.push(step);
   }
 
   /// The right rows without a match are known only when all threads have ended, so such a join
@@ -153,7 +167,7 @@ final class HashJoin extends Operator {
   }
 
   private void join(Source build, Supplier<Source> probing, int level) {
-    RowTable rows = new RowTable(workspace, right.types, keyCount);
+    RowTable rows = newTable();
     if (!rows.load(build)) {
       spill(rows, build, probing, level);
     } else if (rows.rows().size > 0 || type.keepsLeft(false)) {
@@ -192,7 +206,7 @@ final class HashJoin extends Operator {
   private void joinPiece(RowTable piece, boolean last, Source build, Spool rows, BitSet matched) {
     if (!last) {
       steps.push(() -> {
-        RowTable next = new RowTable(workspace, right.types, keyCount);
+        RowTable next = newTable();
         joinPiece(next, next.load(build), build, rows, matched);
       });
     }
@@ -200,7 +214,7 @@ final class HashJoin extends Operator {
   }
 
   /// Closes a file once all steps pushed after this call are done.
-  private void closeAfterSteps(Runnable close) {
+  final void closeAfterSteps(Runnable close) {
     openFiles.push(close);
     steps.push(() -> openFiles.pop().run());
   }

@@ -11,6 +11,7 @@ import dev.varve.sql.plan.JoinType;
 import dev.varve.sql.tuning.Threshold;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -194,21 +195,52 @@ final class JoinProbe implements Source {
       emit(left, stored, count, unique);
       tested = count;
       count = condition.select(out, Batch.allRows(), count, selected);
-      for (int i = 0; i < count; i++) {
-        lefts[i] = lefts[selected[i]];
-        rights[i] = rights[selected[i]];
-      }
+      Vectors.pick(lefts, selected, 0, count, lefts, 0);
+      Vectors.pick(rights, selected, 0, count, rights, 0);
     }
+    if (unique && type == JoinType.LEFT && !inPieces && count > 0 && count < left.size) {
+      emitPadded(left, stored, count);
+      return;
+    }
+    markMatches(count, right);
+    if (!type.returnsPairs()) {
+      out.size = 0;
+    } else if (count != tested) {
+      emit(left, stored, count, unique);
+    }
+  }
+
+  /// Returns each left row once and in order, with its only match or with nulls.
+  private void emitPadded(Batch left, Batch right, int pairCount) {
+    int alone = spreadMatches(left.size, pairCount);
+    emit(left, right, left.size, true);
+    for (int c = leftWidth; c < out.columns.length; c++) {
+      Vectors.setNulls(out.columns[c], lefts, alone);
+    }
+    batch = null;
+  }
+
+  /// Gives each left row some right row, and lists and counts those that it does not match.
+  private int spreadMatches(int size, int pairCount) {
+    Arrays.fill(candidates, 0, size, -1);
+    for (int i = 0; i < pairCount; i++) {
+      candidates[lefts[i]] = rights[i];
+    }
+    int alone = 0;
+    for (int row = 0; row < size; row++) {
+      lefts[alone] = row;
+      alone += candidates[row] >>> 31;
+      rights[row] = Math.max(0, candidates[row]);
+    }
+    return alone;
+  }
+
+  private void markMatches(int count, Table right) {
     for (int i = 0; tracksLeft && i < count; i++) {
       leftMatched.set(base + lefts[i]);
     }
     for (int i = 0; tracksRight && i < count; i++) {
       right.matched[rights[i]] = true;
-    }
-    if (!type.returnsPairs()) {
-      out.size = 0;
-    } else if (count != tested) {
-      emit(left, stored, count, unique);
     }
   }
 
@@ -253,19 +285,24 @@ final class JoinProbe implements Source {
   }
 
   private void leftAlone(Batch left) {
-    int count = 0;
-    for (int row = 0; tracksLeft && lastPiece && row < left.size; row++) {
-      if (type.keepsLeft(leftMatched.get(base + row))) {
-        lefts[count++] = row;
-      }
-    }
-    emit(left, null, count, true);
+    emit(left, null, tracksLeft && lastPiece ? collectAlone(left.size) : 0, true);
     if (inPieces) {
       base += left.size;
     } else {
       leftMatched.clear();
     }
     batch = null;
+  }
+
+  /// Collects the left rows that the join returns on their own.
+  private int collectAlone(int size) {
+    boolean wanted = type.keepsLeft(true);
+    int count = 0;
+    for (int row = 0; row < size; row++) {
+      lefts[count] = row;
+      count += leftMatched.get(base + row) == wanted ? 1 : 0;
+    }
+    return count;
   }
 
   /// @param distinct whether no left row occurs twice, so that a full batch of them needs no copy

@@ -39,15 +39,17 @@ final class Numbered extends Operator.Pipe {
       return null;
     }
     numbers.reserve(batch.size);
-    long[] values = numbers.columns[0].longs;
-    long first = next;
-    for (int row = 0; row < batch.size; row++) {
-      values[row] = first + row;
-    }
+    count(numbers.columns[0].longs, next, batch.size);
     next += batch.size;
     System.arraycopy(batch.columns, 0, out.columns, 0, input.types.size());
     out.columns[input.types.size()] = numbers.columns[0];
     out.size = batch.size;
     return out;
+  }
+
+  private static void count(long[] values, long first, int size) {
+    for (int row = 0; row < size; row++) {
+      values[row] = first + row;
+    }
   }
 }

@@ -390,7 +390,10 @@ public final class OperatorBuilder {
 
   /// Returns an operator that yields the keys, followed by the node's layout.
   private Node keyed(Rel rel, List<Scalar> keys, Set<Var> needed) {
-    Node node = build(rel, plus(needed, keys));
+    return keyed(build(rel, plus(needed, keys)), keys, needed);
+  }
+
+  private Node keyed(Node node, List<Scalar> keys, Set<Var> needed) {
     List<Var> carried = among(node.layout, needed);
     return new Node(project(node, Rels.<Scalar>concat(keys, carried)), carried);
   }
@@ -639,12 +642,59 @@ public final class OperatorBuilder {
   }
 
   private Node sortedJoin(Rel.SortedJoin join, Set<Var> needed) {
+    if (AsOfJoin.computes(join) && environment.tuning.allows(Shortcut.AS_OF_TABLE)) {
+      return asOfJoin(join, needed);
+    }
+    Set<Var> carried = plus(needed, mayFail(join) ? join.allConditions() : join.conditions());
+    List<Scalar> bounds = Rels.concat(join.leftKeys(), join.band().bounds());
+    List<Scalar> points = Rels.concat(join.rightKeys(), List.of(join.band().point()));
+    Node left = banded(join, build(join.left(), plus(carried, bounds)), bounds, carried);
+    Node right = banded(join, build(join.right(), plus(carried, points)), points, carried);
+    return sweep(join, left, right);
+  }
+
+  private static boolean mayFail(Rel.SortedJoin join) {
+    return !join.band().conditions().stream().allMatch(Scalars::cannotFail);
+  }
+
+  /// The far bound is a condition on the closest row, since the others are no nearer to it.
+  private Node asOfJoin(Rel.SortedJoin join, Set<Var> needed) {
     Rel.Band band = join.band();
-    boolean mayFail = !band.conditions().stream().allMatch(Scalars::cannotFail);
-    List<Scalar> all = mayFail ? join.allConditions() : join.conditions();
-    Set<Var> carried = plus(needed, all);
-    Node left = banded(join.left(), join.leftKeys(), band.bounds(), carried, mayFail);
-    Node right = banded(join.right(), join.rightKeys(), List.of(band.point()), carried, mayFail);
+    Set<Var> carried = band.to() == null ? needed : plus(needed, band.conditions());
+    Node left =
+        keyed(join.left(), Rels.concat(join.leftKeys(), List.of(band.from().value())), carried);
+    Node right = keyed(join.right(), Rels.concat(join.rightKeys(), List.of(band.point())), carried);
+    List<Var> layout = Rels.concat(left.layout, right.layout);
+    Evaluator far =
+        band.to() == null ? null : compiler(layout).compile(band.conditions().getLast());
+    UnaryOperator<Operator> sweep =
+        spilled -> {
+          List<Var> bounds = leadingColumns(left);
+          List<Var> points = leadingColumns(right);
+          Node lefts = new Node(left.operator, Rels.concat(bounds, left.layout));
+          Node rights = new Node(spilled, Rels.concat(points, right.layout));
+          List<Scalar> farBound = band.bounds().subList(1, band.bounds().size());
+          Node joined =
+              sweep(
+                  join,
+                  banded(join, lefts, Rels.<Scalar>concat(bounds, farBound), carried),
+                  banded(join, rights, List.copyOf(points), carried));
+          return project(joined, layout);
+        };
+    return new Node(
+        new AsOfJoin(environment, join, left.operator, right.operator, far, sweep), layout);
+  }
+
+  /// Names the keys of a result of [#keyed].
+  private static List<Var> leadingColumns(Node keyed) {
+    List<SqlType> types = keyed.operator.types;
+    return types.subList(0, types.size() - keyed.layout.size()).stream()
+        .map(type -> new Var("key", type))
+        .toList();
+  }
+
+  private Node sweep(Rel.SortedJoin join, Node left, Node right) {
+    Rel.Band band = join.band();
     Var number = new Var("number", SqlType.BIGINT);
     List<Var> layout =
         Rels.concat(
@@ -658,7 +708,9 @@ public final class OperatorBuilder {
             join.conditions().isEmpty()
                 ? null
                 : compiler(layout).compile(Scalars.join(Op.AND, join.conditions())),
-            mayFail ? compiler(layout).compile(Scalars.join(Op.AND, all)) : null);
+            mayFail(join)
+                ? compiler(layout).compile(Scalars.join(Op.AND, join.allConditions()))
+                : null);
     return new Node(
         band.closest()
             ? sorted(checked(rows), RowOrder.of(List.of(SortKey.ascending(number)), layout), false)
@@ -668,17 +720,14 @@ public final class OperatorBuilder {
 
   /// Like [#keyed] for one side of a sorted join, whose keys are followed by its values of the
   /// band.
-  private Node banded(
-      Rel rel, List<Scalar> keys, List<Scalar> band, Set<Var> needed, boolean mayFail) {
-    List<Scalar> leading = Rels.concat(keys, band);
-    if (!mayFail) {
-      return keyed(rel, leading, needed);
+  private Node banded(Rel.SortedJoin join, Node input, List<Scalar> leading, Set<Var> needed) {
+    if (!mayFail(join)) {
+      return keyed(input, leading, needed);
     }
-    Node input = build(rel, plus(needed, leading));
     List<Var> carried = among(input.layout, needed);
     Evaluator[] values = compiler(input.layout).compileAll(Rels.<Scalar>concat(leading, carried));
     return new Node(
-        checked(new BandValues(input.operator, values, keys.size(), leading.size())),
+        checked(new BandValues(input.operator, values, join.leftKeys().size(), leading.size())),
         Rels.concat(List.of(new Var("failed", SqlType.BOOLEAN)), carried));
   }
 

@@ -178,11 +178,22 @@ final class ColumnReader {
     long[] numbers = rows.decode(values);
     double[] divisors = chunk.divisors;
     if (divisors == null) {
-      for (int i = 0; i < rows.count; i++) {
-        out[i] = Double.longBitsToDouble(numbers[i]);
-      }
+      fromBits(numbers, rows.count, out);
       return;
     }
+    divide(numbers, rows, divisors, out);
+    if (corrections != null) {
+      correct(out, rows.decode(corrections), rows.count);
+    }
+  }
+
+  private static void fromBits(long[] bits, int count, double[] out) {
+    for (int i = 0; i < count; i++) {
+      out[i] = Double.longBitsToDouble(bits[i]);
+    }
+  }
+
+  private static void divide(long[] numbers, RowSelection rows, double[] divisors, double[] out) {
     for (int from = 0; from < rows.count; ) {
       int row = rows.row(from);
       int to =
@@ -192,11 +203,11 @@ final class ColumnReader {
       divide(numbers, from, to, divisors[row >>> IntegerList.BLOCK_BITS], out);
       from = to;
     }
-    if (corrections != null) {
-      long[] more = rows.decode(corrections);
-      for (int i = 0; i < rows.count; i++) {
-        out[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(out[i]) + more[i]);
-      }
+  }
+
+  private static void correct(double[] values, long[] corrections, int count) {
+    for (int i = 0; i < count; i++) {
+      values[i] = Double.longBitsToDouble(Double.doubleToRawLongBits(values[i]) + corrections[i]);
     }
   }
 

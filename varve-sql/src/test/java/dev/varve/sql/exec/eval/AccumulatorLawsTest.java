@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.varve.sql.exec.batch.Batch;
 import dev.varve.sql.function.AggregateFunction.Intrinsic;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.Casts;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.SqlType;
@@ -45,8 +46,12 @@ final class AccumulatorLawsTest {
           batch.size++, text.equals("null") ? null : Casts.convert(text, input.type));
     }
     int[] args = {0};
-    check(batch, () -> new Sum(args, input.type, input.sumType, Intrinsic.SUM_OR_NULL));
-    check(batch, () -> new Sum(args, input.type, input.sumType, Intrinsic.AVG_OR_NULL));
+    check(
+        batch,
+        () -> new Sum(args, input.type, input.sumType, Intrinsic.SUM_OR_NULL, Tuning.STANDARD));
+    check(
+        batch,
+        () -> new Sum(args, input.type, input.sumType, Intrinsic.AVG_OR_NULL, Tuning.STANDARD));
     check(batch, () -> new Accumulators.Extreme(args, input.type, -1));
     check(batch, () -> new Accumulators.Extreme(args, input.type, 1));
     check(batch, () -> new Accumulators.Count(args));
