@@ -77,7 +77,7 @@ final class ColumnReader {
 
   /// Returns a new column's type: the one that an export declared, if the field still fits it.
   static SqlType type(Type field, @Nullable String declared) {
-    SqlType wanted = parse(Objects.requireNonNullElse(declared, ""));
+    SqlType wanted = declared == null ? SqlType.NULL : parse(declared);
     SqlType found = mapping(field, kindOf(wanted)).type();
     return found.kind() == kindOf(wanted)
             || (found.kind() == Kind.TEXT

@@ -75,7 +75,13 @@ final class PackedRuns {
     int next = from;
     byte[] bytes = in.array();
     int offset = in.arrayOffset();
-    // One word holds four narrow values.
+    // A word holds eight narrow values, which end at the border of a byte.
+    if (width <= Byte.SIZE && width > 0 && (at & 7) == 0 && at >>> 3 <= last) {
+      int words = Math.min((to - from) / 8, (last - (int) (at >>> 3)) / width + 1);
+      eights(bytes, offset + (int) (at >>> 3), width, out, from, from + 8 * words);
+      next += 8 * words;
+      at += 8L * words * width;
+    }
     for (; width <= 14 && next + 4 <= to && at >>> 3 <= last; next += 4, at += 4L * width) {
       long word = (long) LONG.get(bytes, offset + (int) (at >>> 3)) >>> (at & 7);
       out[next] = (int) (word & mask);
@@ -92,6 +98,21 @@ final class PackedRuns {
       out[i] = (int) ((word >>> (at & 7)) & mask);
     }
     bit = at;
+  }
+
+  private static void eights(byte[] bytes, int start, int width, int[] out, int from, int to) {
+    int mask = (1 << width) - 1;
+    for (int i = from, at = start; i < to; i += 8, at += width) {
+      long word = (long) LONG.get(bytes, at);
+      out[i] = (int) word & mask;
+      out[i + 1] = (int) (word >>>= width) & mask;
+      out[i + 2] = (int) (word >>>= width) & mask;
+      out[i + 3] = (int) (word >>>= width) & mask;
+      out[i + 4] = (int) (word >>>= width) & mask;
+      out[i + 5] = (int) (word >>>= width) & mask;
+      out[i + 6] = (int) (word >>>= width) & mask;
+      out[i + 7] = (int) (word >>> width) & mask;
+    }
   }
 
   private long bytes(int start, int count) {

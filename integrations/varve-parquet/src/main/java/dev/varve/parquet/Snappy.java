@@ -26,6 +26,26 @@ final class Snappy {
     }
     int done = 0;
     while (at < to) {
+      // Most elements are short, and far from the ends of both arrays.
+      while (at < to - 1 - SHORT && done <= target.length - SHORT) {
+        long word = (long) LONG.get(source, at);
+        int kind = (int) word & 3;
+        int high = ((int) word & 0xFF) >>> 2;
+        int length = kind == 1 ? 4 + (high & 7) : 1 + high;
+        int distance =
+            kind == 1 ? (high >>> 3 << 8) | ((int) word >>> 8 & 0xFF) : (char) (word >>> 8);
+        if (length > SHORT || kind == 3 || (kind != 0 && (distance < length || distance > done))) {
+          break;
+        }
+        if (kind == 0) {
+          moveShort(source, at + 1, target, done, length);
+          at += 1 + length;
+        } else {
+          moveShort(target, done - distance, target, done, length);
+          at += 1 + kind;
+        }
+        done += length;
+      }
       int tag = source[at++] & 0xFF;
       int high = tag >>> 2;
       int length = 1 + high;
@@ -34,7 +54,7 @@ final class Snappy {
           length = 1 + littleEndian(source, at, high - 59);
           at += high - 59;
         }
-        move(source, at, target, done, length);
+        System.arraycopy(source, at, target, done, length);
         at += length;
       } else if ((tag & 3) == 1) {
         length = 4 + (high & 7);
@@ -54,15 +74,10 @@ final class Snappy {
     return done;
   }
 
-  private static void move(byte[] source, int from, byte[] target, int to, int length) {
-    if (length > 0
-        && length <= SHORT
-        && from + SHORT <= source.length
-        && to + SHORT <= target.length) {
-      LONG.set(target, to, (long) LONG.get(source, from));
+  private static void moveShort(byte[] source, int from, byte[] target, int to, int length) {
+    LONG.set(target, to, (long) LONG.get(source, from));
+    if (length > Long.BYTES) {
       LONG.set(target, to + Long.BYTES, (long) LONG.get(source, from + Long.BYTES));
-    } else {
-      System.arraycopy(source, from, target, to, length);
     }
   }
 
@@ -71,7 +86,7 @@ final class Snappy {
       throw new IOException("a Snappy block refers to bytes before its start");
     }
     if (distance >= length) {
-      move(target, at - distance, target, at, length);
+      System.arraycopy(target, at - distance, target, at, length);
       return;
     }
     for (int i = at; i < at + length; i++) {

@@ -110,15 +110,17 @@ final class VectorColumn {
           case FIXED_LEN_BYTE_ARRAY ->
               type.kind() == SqlType.Kind.DECIMAL
                       && field.asPrimitiveType().getTypeLength() <= Long.BYTES
-                  ? range(field.getLogicalTypeAnnotation(), type)
+                  ? range(field, type)
                   : null;
-          case INT32, INT64 -> range(field.getLogicalTypeAnnotation(), type);
+          case INT32, INT64 -> range(field, type);
           default -> null;
         };
     return range == null ? null : new VectorColumn(field, range, general);
   }
 
-  private static @Nullable Range range(@Nullable LogicalTypeAnnotation logical, SqlType type) {
+  private static @Nullable Range range(Type field, SqlType type) {
+    LogicalTypeAnnotation logical = field.getLogicalTypeAnnotation();
+    boolean narrow = field.asPrimitiveType().getPrimitiveTypeName() == PrimitiveTypeName.INT32;
     if (type.layout() != SqlType.Layout.LONG) {
       return null;
     }
@@ -135,7 +137,7 @@ final class VectorColumn {
           type.equals(SqlType.SMALLINT)
               ? Short.MAX_VALUE
               : type.equals(SqlType.INTEGER) ? Integer.MAX_VALUE : Long.MAX_VALUE;
-      boolean whole = type.equals(SqlType.BIGINT) || (logical == null && max == Integer.MAX_VALUE);
+      boolean whole = max == Long.MAX_VALUE || (max == Integer.MAX_VALUE && narrow);
       return whole && !unsigned ? Range.ALL : new Range(unsigned ? 0 : -max - 1, max, 1);
     }
     if (type.kind() == SqlType.Kind.DECIMAL) {
@@ -418,14 +420,36 @@ final class VectorColumn {
     }
     Dictionary entries = codes == null ? readTexts(present) : texts;
     int[] out = into.encode(requireNonNull(entries, "a dictionary is missing"));
-    int outside = 0;
-    for (int row = 0, at = 0; row < count; row++) {
-      out[row] = into.nulls[row] ? 0 : codes == null ? at++ : integers[at++];
-      outside |= out[row] | (entries.size() - 1 - out[row]);
+    int[] from = codes == null ? ascending(present) : integers;
+    if (present == count) {
+      System.arraycopy(from, 0, out, 0, count);
+    } else {
+      spread(from, into.nulls, out, count);
     }
-    if (outside < 0) {
+    if (!areBelow(from, present, entries.size())) {
       throw new IOException("a page refers to a value outside its dictionary");
     }
+  }
+
+  private int[] ascending(int count) {
+    for (int i = 0; i < count; i++) {
+      integers[i] = i;
+    }
+    return integers;
+  }
+
+  private static void spread(int[] present, boolean[] nulls, int[] out, int count) {
+    for (int row = 0, at = 0; row < count; row++) {
+      out[row] = nulls[row] ? 0 : present[at++];
+    }
+  }
+
+  private static boolean areBelow(int[] codes, int count, int limit) {
+    int outside = 0;
+    for (int i = 0; i < count; i++) {
+      outside |= codes[i] | (limit - 1 - codes[i]);
+    }
+    return outside >= 0;
   }
 
   private Dictionary readTexts(int count) {
