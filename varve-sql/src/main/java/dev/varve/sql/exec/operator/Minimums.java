@@ -30,7 +30,8 @@ final class Minimums {
       case Rel.HashJoin _ -> SPILLING_BYTES + Partitions.BUFFER_BYTES;
       case Rel.Aggregate r ->
           r.keys().isEmpty() ? SPILLING_BYTES : SPILLING_BYTES + Partitions.BUFFER_BYTES;
-      case Rel.SortedJoin _, Rel.Recursive _ -> 3 * SPILLING_BYTES;
+      case Rel.SortedJoin r -> (r.band().closest() ? 4 : 3) * SPILLING_BYTES;
+      case Rel.Recursive _ -> 3 * SPILLING_BYTES;
       case Rel.Sort _,
           Rel.Reorder _,
           Rel.Window _,
