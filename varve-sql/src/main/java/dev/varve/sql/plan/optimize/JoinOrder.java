@@ -9,6 +9,7 @@ import dev.varve.sql.plan.Scalar;
 import dev.varve.sql.plan.Scalars;
 import dev.varve.sql.plan.SortKey;
 import dev.varve.sql.plan.Var;
+import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.tuning.Threshold;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,6 +99,12 @@ final class JoinOrder {
         flatten(join.left());
         flatten(join.right());
       }
+      case Rel.Join join when inputs < Long.SIZE && losesUnmatchedRows(join) -> {
+        inputs++;
+        conditions.addAll(0, optimizer.simplify(join.conditions()));
+        flatten(join.left());
+        flatten(join.right());
+      }
       case Rel.Join join
           when join.type() == JoinType.LEFT
               && Collections.disjoint(Scalars.columns(conditions), Rels.columns(join.right())) -> {
@@ -114,6 +121,13 @@ final class JoinOrder {
           flatten(scan.table().query().logical());
       default -> leaves.add(new Leaf(rel, Rels.columns(rel), new ArrayList<>()));
     }
+  }
+
+  /// Returns whether the conditions above a left join make it an inner one.
+  private boolean losesUnmatchedRows(Rel.Join join) {
+    return join.type() == JoinType.LEFT
+        && JoinPlanner.rejectNulls(conditions, Rels.columns(join.right()))
+        && estimates.tuning.allows(Shortcut.NARROWED_JOINS);
   }
 
   private Rel withOuterJoinsLast() {

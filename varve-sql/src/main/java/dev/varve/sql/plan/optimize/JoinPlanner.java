@@ -202,7 +202,7 @@ final class JoinPlanner {
         new Rel.Limit(rows.plan(), Scalars.ONE, Scalars.NULL), 1, goal.cost(rows), false);
   }
 
-  private static boolean rejectNulls(List<Scalar> filters, Set<Var> columns) {
+  static boolean rejectNulls(List<Scalar> filters, Set<Var> columns) {
     return filters.stream().anyMatch(filter -> Preconditions.rejectsNulls(filter, columns));
   }
 
