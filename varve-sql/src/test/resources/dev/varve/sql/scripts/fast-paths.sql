@@ -233,6 +233,7 @@ SELECT a FROM p EXCEPT SELECT id FROM p => 0
 SELECT id FROM p x WHERE EXISTS (SELECT FROM p y WHERE y.b = x.id AND y.id = 4) => 6
 SELECT * FROM (SELECT id, a, (SELECT max(id) FROM p WHERE id < x.id) FROM p x) s JOIN (VALUES (3)) v (n) ON a = n ORDER BY id LIMIT 2 => 3|3|2|3; 10|3|9|3
 SELECT count(*), sum(y.id) FROM p x, LATERAL (SELECT * FROM p WHERE a = x.id AND b = 3) y => 34|3289
+SELECT count(*), sum(y.b) FROM p x JOIN LATERAL (SELECT b FROM p WHERE a = x.a AND b < x.b ORDER BY b DESC LIMIT 1) y ON true => 160|560
 WITH p AS NOT MATERIALIZED (SELECT id + 1 AS id FROM p), q AS (SELECT min(id) FROM p) SELECT (TABLE q), max(a.id), count(*) FROM p a JOIN p b USING (id) => 2|201|200
 
 ## The top of each group, a long roll-up, and groups of two texts
