@@ -49,22 +49,27 @@ final class Snappy {
       int tag = source[at++] & 0xFF;
       int high = tag >>> 2;
       int length = 1 + high;
-      if ((tag & 3) == 0) {
-        if (high >= 60) {
-          length = 1 + littleEndian(source, at, high - 59);
-          at += high - 59;
+      switch (tag & 3) {
+        case 0 -> {
+          if (high >= 60) {
+            length = 1 + littleEndian(source, at, high - 59);
+            at += high - 59;
+          }
+          System.arraycopy(source, at, target, done, length);
+          at += length;
         }
-        System.arraycopy(source, at, target, done, length);
-        at += length;
-      } else if ((tag & 3) == 1) {
-        length = 4 + (high & 7);
-        repeat(target, done, (high >>> 3 << 8) | (source[at++] & 0xFF), length);
-      } else if ((tag & 3) == 2) {
-        repeat(target, done, (source[at] & 0xFF) | (source[at + 1] & 0xFF) << 8, length);
-        at += 2;
-      } else {
-        repeat(target, done, littleEndian(source, at, 4), length);
-        at += 4;
+        case 1 -> {
+          length = 4 + (high & 7);
+          repeat(target, done, (high >>> 3 << 8) | (source[at++] & 0xFF), length);
+        }
+        case 2 -> {
+          repeat(target, done, (source[at] & 0xFF) | (source[at + 1] & 0xFF) << 8, length);
+          at += 2;
+        }
+        default -> {
+          repeat(target, done, littleEndian(source, at, 4), length);
+          at += 4;
+        }
       }
       done += length;
     }
