@@ -38,9 +38,6 @@ public enum Shortcut {
   /// `ASOF JOIN` looks up its right rows in memory, instead of sorting both sides.
   AS_OF_TABLE,
 
-  /// Several threads read the scans of a `UNION ALL` or of a table's partitions.
-  DIVIDED_UNIONS,
-
   /// `sum` stops counting values once each group has one.
   UNCOUNTED_SUMS,
 
@@ -53,8 +50,7 @@ public enum Shortcut {
   /// A comparison first counts its matches, if nearly none or all of the last batch has passed.
   UNIFORM_BATCHES,
 
-  /// A full join becomes a left join, and a left join below an inner one becomes an inner join, if
-  /// a condition rejects the nulls of one side.
+  /// A full join becomes a left join if a condition rejects the nulls of one side.
   NARROWED_JOINS,
   /// A common function or cast runs as a loop over unboxed values.
   BATCH_FUNCTIONS,

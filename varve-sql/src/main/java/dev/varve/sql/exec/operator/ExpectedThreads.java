@@ -47,8 +47,6 @@ public final class ExpectedThreads {
     return switch (above.getFirst()) {
       case Rel.Filter filter -> !limited && arePortable(filter.conditions(), input);
       case Rel.Compute compute -> arePortable(compute.values(), input) && divides(compute, rest);
-      case Rel.Union union ->
-          union.order().isEmpty() && Append.opensEarly(union) && divides(union, rest);
       case Rel.Barrier barrier -> divides(barrier, rest);
       case Rel.Aggregate aggregate ->
           aggregate.presorted().isEmpty()
@@ -62,8 +60,9 @@ public final class ExpectedThreads {
   private static boolean arePortable(List<Scalar> values, Rel input) {
     Collection<Var> columns = Rels.columns(input);
     return values.stream()
-        .allMatch(value ->
-            Portability.holds(
-                value, part -> !Scalars.reads(part, columns) && !Scalars.isVolatile(part)));
+        .allMatch(
+            value ->
+                Portability.holds(
+                    value, part -> !Scalars.reads(part, columns) && !Scalars.isVolatile(part)));
   }
 }

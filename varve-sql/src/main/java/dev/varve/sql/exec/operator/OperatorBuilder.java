@@ -768,9 +768,17 @@ public final class OperatorBuilder {
     Supplier<List<Operator>> chosen = chosen(union.pruning(), inputs);
     return new Node(
         union.order().isEmpty()
-            ? new Append(workspace, types(layout), chosen, Append.opensEarly(union))
+            ? new Sources.Append(types(layout), chosen, endsWithConstants(union))
             : new MergeAppend(types(layout), chosen, RowOrder.of(union.order(), layout)),
         layout);
+  }
+
+  private static boolean endsWithConstants(Rel.Union union) {
+    return union.branches().size() == 2
+        && union.pruning() == null
+        && union.branches().getLast().plan() instanceof Rel.Rows rows
+        && !(rows.rows() instanceof LazyRows)
+        && Rels.expressions(rows).stream().allMatch(value -> value instanceof Scalar.Constant);
   }
 
   /// An operand that fails excludes no partition, whose own filter then reports the error.

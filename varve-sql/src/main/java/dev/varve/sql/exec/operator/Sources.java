@@ -8,6 +8,7 @@ import dev.varve.sql.type.SqlType;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Operators that generate rows or pass on those of others.
@@ -70,5 +71,73 @@ final class Sources {
                 return out.size == 0 ? null : out;
               }
             });
+  }
+
+  /// `UNION ALL`.
+  static final class Append extends Operator {
+    private final Supplier<List<Operator>> chosen;
+    private List<Operator> inputs = List.of();
+    private final boolean endsWithConstants;
+    private int current;
+
+    /// @param endsWithConstants whether there are two inputs, and the second is a few constant rows
+    Append(List<SqlType> types, Supplier<List<Operator>> chosen, boolean endsWithConstants) {
+      super(types);
+      this.endsWithConstants = endsWithConstants;
+      this.chosen = chosen;
+    }
+
+    @Override
+    public void open(long expectedRows) {
+      current = 0;
+      inputs = chosen.get();
+      if (!inputs.isEmpty()) {
+        inputs.getFirst().open(expectedRows);
+      }
+    }
+
+    @Override
+    @Nullable Division divide() {
+      Division first = inputs.size() == 1 || endsWithConstants ? inputs.getFirst().divide() : null;
+      if (first == null || inputs.size() == 1) {
+        return first;
+      }
+      Batch constants = new Batch(types);
+      Operator second = inputs.getLast();
+      try {
+        second.open(ALL_ROWS);
+        second.forEach(batch -> constants.append(batch, 0, batch.size));
+      } finally {
+        second.close();
+      }
+      return new Division(
+          first.pieces() + 1,
+          lane -> {
+            Operator copy = first.copier().apply(lane);
+            Operator last = new Replay(lane.environment, types, _ -> constants.read());
+            return new Append(
+                types, () -> List.of(lane.piece < first.pieces() ? copy : last), false);
+          });
+    }
+
+    @Override
+    public @Nullable Batch next() {
+      if (inputs.isEmpty()) {
+        return null;
+      }
+      Batch batch;
+      while ((batch = inputs.get(current).next()) == null && current + 1 < inputs.size()) {
+        inputs.get(current++).close();
+        inputs.get(current).open(ALL_ROWS);
+      }
+      return batch;
+    }
+
+    @Override
+    public void close() {
+      if (current < inputs.size()) {
+        inputs.get(current).close();
+      }
+    }
   }
 }
