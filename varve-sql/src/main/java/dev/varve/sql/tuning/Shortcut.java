@@ -38,6 +38,9 @@ public enum Shortcut {
   /// `ASOF JOIN` looks up its right rows in memory, instead of sorting both sides.
   AS_OF_TABLE,
 
+  /// The array of a grouping's positions grows with the number of groups.
+  LARGE_GROUP_ARRAYS,
+
   /// `sum` stops counting values once each group has one.
   UNCOUNTED_SUMS,
 

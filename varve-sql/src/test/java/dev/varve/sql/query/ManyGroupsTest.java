@@ -19,7 +19,7 @@ final class ManyGroupsTest {
   /// The last rows add groups outside the range so far, and some of those have no value.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void sums_are_exact_and_null_without_values(boolean uncounted) {
+  void sums_are_exact_and_null_without_values(boolean allowed) {
     Map<Long, Long> sums = new HashMap<>();
     for (long i = 0; i < ROWS; i++) {
       long key = i < 140_000 ? i * 7919 % 20_000 * 4 : -i / 3;
@@ -28,7 +28,8 @@ final class ManyGroupsTest {
         sums.merge(key, i, Long::sum);
       }
     }
-    Tuning tuning = new Tuning(Map.of(), uncounted ? Set.of() : Set.of(Shortcut.UNCOUNTED_SUMS));
+    Set<Shortcut> shortcuts = Set.of(Shortcut.UNCOUNTED_SUMS, Shortcut.LARGE_GROUP_ARRAYS);
+    Tuning tuning = new Tuning(Map.of(), allowed ? Set.of() : shortcuts);
     try (TestDatabase db = TestDatabase.tuned(tuning)) {
       String sql =
           """
@@ -43,7 +44,7 @@ final class ManyGroupsTest {
               .map(each -> each.getKey() + "," + each.getValue() + "," + each.getValue())
               .collect(Collectors.toSet()),
           Set.copyOf(db.rows(sql, ROWS - 1L)));
-      assertTrue(tuning.marks.wasHit(Shortcut.UNCOUNTED_SUMS));
+      shortcuts.forEach(each -> assertTrue(tuning.marks.wasHit(each), each.name()));
     }
   }
 }

@@ -152,9 +152,8 @@ enum Configuration {
     return switch (this) {
       case NO_INDEX_SCANS ->
           EnumSet.of(Shortcut.INDEX_SCAN, Shortcut.REVERSED_SEMI_JOIN, Shortcut.PATCHED_ROWS);
-      // The others need shards, batches, several sessions, a template, a spill or the search
-      // module, so their own
-      // tests turn them off.
+      // The others need shards, batches, several sessions, a template, a spill, many groups or
+      // the search module, so their own tests turn them off.
       case NO_SHORTCUTS ->
           EnumSet.complementOf(
               EnumSet.of(
@@ -169,6 +168,7 @@ enum Configuration {
                   Shortcut.PATCHED_ROWS,
                   Shortcut.UNIFORM_BATCHES,
                   Shortcut.BORROWED_TABLES,
+                  Shortcut.LARGE_GROUP_ARRAYS,
                   Shortcut.RANKED_SCAN,
                   Shortcut.REVERSED_SEMI_JOIN,
                   Shortcut.MERGED_STREAKS));

@@ -373,7 +373,9 @@ public final class GroupFinder {
                   : CELLS_MAX + 1;
       total *= spans[c];
     }
-    if (total > Math.clamp((long) CELLS_PER_KEY * table.size(), FREE_CELLS, CELLS_MAX)) {
+    if (total > FREE_CELLS
+        && (total > Math.min((long) CELLS_PER_KEY * table.size(), CELLS_MAX)
+            || !tuning.allows(Shortcut.LARGE_GROUP_ARRAYS))) {
       Arrays.fill(dictionaries, null);
       credit = -8L * tuning.get(Threshold.GROUP_ARRAY_ROWS);
       return false;

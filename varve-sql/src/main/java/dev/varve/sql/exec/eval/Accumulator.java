@@ -16,7 +16,7 @@ public abstract class Accumulator {
   /// The positions of the arguments in the input.
   final int[] args;
 
-  /// The number of values that each group has received.
+  /// The number of values that each group has received. `sum` may stop counting above 0.
   long[] counts = {};
 
   /// The most groups that [#reserve] was called for.

@@ -60,9 +60,8 @@ public final class ExpectedThreads {
   private static boolean arePortable(List<Scalar> values, Rel input) {
     Collection<Var> columns = Rels.columns(input);
     return values.stream()
-        .allMatch(
-            value ->
-                Portability.holds(
-                    value, part -> !Scalars.reads(part, columns) && !Scalars.isVolatile(part)));
+        .allMatch(value ->
+            Portability.holds(
+                value, part -> !Scalars.reads(part, columns) && !Scalars.isVolatile(part)));
   }
 }
