@@ -142,7 +142,7 @@ final class LsmCleaningTest {
       left = fs.kill();
     }
     Flushing flushing = new Flushing();
-    try (Store store = open(new FaultFileSystem(left, flushing::before))) {
+    try (Store store = openIdle(new FaultFileSystem(left, flushing::before))) {
       flushing.store = store;
       load(store.keyspace("k"), LOADS);
       flushing.end();
@@ -187,7 +187,7 @@ final class LsmCleaningTest {
       left = fs.kill();
     }
     Dropping dropping = new Dropping();
-    try (Store store = open(new FaultFileSystem(left, dropping::before))) {
+    try (Store store = openIdle(new FaultFileSystem(left, dropping::before))) {
       dropping.store = store;
       store.flush();
       assertNotNull(dropping.thread);
@@ -198,8 +198,9 @@ final class LsmCleaningTest {
     }
   }
 
-  /** Nothing runs in the background. */
-  private static Store openIdle(MemoryFileSystem where) {
+  /// Runs nothing in the background. An inline flush would hold its commit's lock while it waits
+  /// for another thread's sync, which needs that lock.
+  private static Store openIdle(FileSystem where) {
     Background idle =
         new Background() {
           @Override
