@@ -66,10 +66,15 @@ final class BlockMapping {
     }
   }
 
+  /// Returns whether [#copy] is likely to succeed.
+  boolean isUsed() {
+    return score >= SCORE_MIN && !abandoned;
+  }
+
   /// Copies a block to the start of an array, and returns whether its checksum is valid. If not,
   /// the caller must read the block from the file, which reports any error in the usual way.
   boolean copy(BlockType type, long offset, byte[] block, int size) {
-    MemorySegment source = score < SCORE_MIN || abandoned ? null : bytes != null ? bytes : map();
+    MemorySegment source = !isUsed() ? null : bytes != null ? bytes : map();
     if (source == null) {
       return false;
     }

@@ -59,6 +59,11 @@ final class BlockSource {
     }
   }
 
+  /// Returns whether a block comes from a mapping, so that reading ahead would gain nothing.
+  boolean isMapped() {
+    return mapping != null && mapping.isUsed();
+  }
+
   private boolean hasValidChecksum(BlockType type, long offset, byte[] block, int size) {
     return Bytes.getInt(block, size - 4) == seal.checksum(block, 0, size - 4, type, offset);
   }

@@ -7,7 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /// The blocks that a cursor comes to. After some that lie one beside the other and are not in the
-/// cache it reads many at a time, in either direction, past the cache.
+/// cache it reads many at a time, in either direction, past the cache. From a [BlockMapping] it
+/// copies only the blocks that it needs.
 ///
 /// @threads one at a time
 final class CursorBlocks {
@@ -144,6 +145,10 @@ final class CursorBlocks {
       }
       long size = position.size();
       if (sequential >= SEQUENTIAL_MIN && size <= aheadMax) {
+        if (keep && size >= BlockSeal.BYTES && blocks.source().isMapped()) {
+          openMapped(position.offset(), (int) size);
+          return;
+        }
         readAhead(position.offset(), size);
         if (openAhead(position.offset(), size)) {
           return;
@@ -172,6 +177,20 @@ final class CursorBlocks {
     sequential += follows || precedes ? 1 : 0;
   }
 
+  private void openMapped(long offset, int length) throws IOException {
+    clearAhead(length);
+    blocks.source().readBlock(BlockType.DATA, offset, ahead, length);
+    openChecked(offset, 0, length);
+  }
+
+  private void clearAhead(int length) {
+    if (ahead.length < length) {
+      budget.use(length - ahead.length);
+      ahead = new byte[length];
+    }
+    aheadLength = 0;
+  }
+
   private void readAhead(long offset, long size) throws IOException {
     long begin = offset;
     long end = offset + size;
@@ -181,11 +200,7 @@ final class CursorBlocks {
       end = Math.max(end, Math.min(aheadBound(), begin + aheadNext));
     }
     int length = (int) (end - begin);
-    if (ahead.length < length) {
-      budget.use(length - ahead.length);
-      ahead = new byte[length];
-    }
-    aheadLength = 0;
+    clearAhead(length);
     blocks.source().read(begin, ahead, 0, length);
     aheadBegin = begin;
     aheadLength = length;
@@ -216,10 +231,17 @@ final class CursorBlocks {
       throw source.damaged(offset, "a block", length + " bytes");
     }
     source.checkSeal(BlockType.DATA, offset, ahead, from, length);
+    openChecked(offset, from, length);
+    return true;
+  }
+
+  /// Opens a block in `ahead` whose seal was checked.
+  private void openChecked(long offset, int from, int length) {
+    BlockSource source = blocks.source();
     if (source.isPlain(ahead, from, length)) {
       int to = from + length - BlockSeal.BYTES;
       openPayload(ahead, from, to);
-      return true;
+      return;
     }
     int plainLength = BlockSource.plainLength(ahead, from, length);
     if (plain.length < plainLength) {
@@ -228,7 +250,6 @@ final class CursorBlocks {
     }
     int to = source.decode(BlockType.DATA, offset, ahead, from, length, plain);
     openPayload(plain, 0, to);
-    return true;
   }
 
   private void openPayload(byte[] array, int from, int to) {
