@@ -91,6 +91,10 @@ final class Appends implements Participant {
     return requireNonNull(bands.get(writes));
   }
 
+  long rows() {
+    return tables.stream().mapToLong(rows -> rows.count).sum();
+  }
+
   boolean isEmpty() {
     return tables.stream().allMatch(rows -> rows.count == 0);
   }

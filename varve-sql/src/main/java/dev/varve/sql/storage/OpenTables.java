@@ -142,6 +142,10 @@ public final class OpenTables {
     return appends != null && !appends.isEmpty();
   }
 
+  long appendedRows() {
+    return appends == null ? 0 : appends.rows();
+  }
+
   void noteReaders(int count) {
     if (appends != null && count == 0) {
       appends.readersEnded();

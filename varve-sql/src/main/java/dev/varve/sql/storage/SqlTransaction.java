@@ -229,6 +229,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
     return hasLocalChanges() || participants.any(Participant::hasChanges);
   }
 
+  /// Returns a number that grows with each row that is inserted, updated or deleted in this store.
+  public long changeCount() {
+    return writeCount() + bulkWrites() + (tables == null ? 0 : tables.appendedRows());
+  }
+
   /// Returns whether a commit would change this store.
   public boolean hasLocalChanges() {
     return hasWrites()

@@ -45,7 +45,7 @@ final class Branch {
   /// One statement's part.
   private static final class Counterpart {
     final StatementContext context;
-    final long firstWrite;
+    final long firstChange;
     ShardAccess.@Nullable Handler handler;
 
     @Nullable RuntimeException failure;
@@ -54,9 +54,9 @@ final class Branch {
     /// The transaction's last statement number when another counterpart took over.
     int pausedAt;
 
-    Counterpart(StatementContext context, long firstWrite) {
+    Counterpart(StatementContext context, long firstChange) {
       this.context = context;
-      this.firstWrite = firstWrite;
+      this.firstChange = firstChange;
     }
 
     void close() {
@@ -259,7 +259,7 @@ final class Branch {
         || counterpart.failure instanceof SqlTransaction.Restart
         || (counterpart.failure == null
             && !transaction.isEnded()
-            && transaction.mark().writes() > counterpart.firstWrite)) {
+            && transaction.changeCount() > counterpart.firstChange)) {
       return true;
     }
     try {
@@ -389,16 +389,15 @@ final class Branch {
     if (step == ShardMessage.OPEN && !transaction.hasFixedSnapshot()) {
       catchUp();
     }
-    SqlTransaction.Mark mark = transaction.mark();
-    points.add(new Point(position, mark));
+    points.add(new Point(position, transaction.mark()));
     Map.Entry<Integer, Counterpart> outer = nested ? counterparts.lowerEntry(number) : null;
     StatementContext routine =
         outer == null ? null : transaction.nesting().enter(outer.getValue().context);
     Counterpart opened =
         switch (step) {
-          case ShardMessage.OPEN_AT -> openAt(in, mark);
-          case ShardMessage.OPEN_PERMITTED -> openPermitted(in.bytes(), Claim.read(in), mark);
-          default -> new Counterpart(transaction.context(0), mark.writes());
+          case ShardMessage.OPEN_AT -> openAt(in);
+          case ShardMessage.OPEN_PERMITTED -> openPermitted(in.bytes(), Claim.read(in));
+          default -> new Counterpart(transaction.context(0), transaction.changeCount());
         };
     opened.context.statementStart(start);
     if (routine != null) {
@@ -412,7 +411,7 @@ final class Branch {
   }
 
   /// Returns a counterpart at a numbered snapshot. Its calls fail if the shard does not have that.
-  private Counterpart openAt(MessageReader in, SqlTransaction.Mark mark) {
+  private Counterpart openAt(MessageReader in) {
     Tick snapshot = new Tick(generation, in.number());
     int statement = in.integer();
     boolean borrows = in.flag();
@@ -432,7 +431,7 @@ final class Branch {
     if (!borrows) {
       statements.add(statement, context.statement());
     }
-    Counterpart counterpart = new Counterpart(context, mark.writes());
+    Counterpart counterpart = new Counterpart(context, transaction.changeCount());
     if (view == null) {
       counterpart.failure =
           transaction.hasFixedSnapshot() ? StatementShards.lostSnapshot() : transaction.conflict();
@@ -441,7 +440,7 @@ final class Branch {
   }
 
   /// Returns the counterpart of a deputy's statement. Its calls fail if it gets no permit.
-  private Counterpart openPermitted(byte[] catalog, Claim claim, SqlTransaction.Mark mark) {
+  private Counterpart openPermitted(byte[] catalog, Claim claim) {
     ReadView view;
     SqlException refusal = null;
     try {
@@ -451,7 +450,7 @@ final class Branch {
       refusal = e;
     }
     Counterpart counterpart =
-        new Counterpart(transaction.context(view, Integer.MAX_VALUE), mark.writes());
+        new Counterpart(transaction.context(view, Integer.MAX_VALUE), transaction.changeCount());
     counterpart.failure = refusal;
     return counterpart;
   }

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Transactions across shards, without faults.
 class ShardTransactionTest {
@@ -72,6 +74,32 @@ class ShardTransactionTest {
   @AfterEach
   void close() {
     shards.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {", PRIMARY KEY (id, at))", ")", ") TIMESERIES (at)"})
+  void an_insert_leaves_the_check_of_leadership_to_its_commit(String definition) {
+    run(
+        session,
+        "CREATE TABLE log (id int NOT NULL, at timestamp" + definition + " DISTRIBUTE BY (id)");
+    run(session, "BEGIN");
+    long before = shards.confirmations.get();
+    run(
+        session,
+        "INSERT INTO log SELECT ?, to_timestamp(g) FROM generate_series(1, 3000) g",
+        on[1]);
+    for (int day = 1; day <= 9; day++) {
+      run(session, "INSERT INTO log VALUES (?, ?::timestamp)", on[1], "2026-01-0" + day);
+    }
+    assertEquals(before, shards.confirmations.get());
+    assertEquals(3009, number(session, "SELECT count(*) FROM log WHERE id = ?", on[1]));
+    assertTrue(shards.confirmations.get() > before, "a read is confirmed");
+
+    run(session, "INSERT INTO log VALUES (?, '2026-02-01')", on[1]);
+    shards.depose(1);
+    shards.elect(1);
+    assertEquals("40001", failure(() -> run(session, "COMMIT")));
+    assertEquals(0, number(session, "SELECT count(*) FROM log"));
   }
 
   @Test

@@ -58,6 +58,9 @@ public final class TestShards implements AutoCloseable {
   /// Counts the requests to data shards.
   public final AtomicLong messages = new AtomicLong();
 
+  /// Counts the checks of leadership, each of which is a round trip in a cluster.
+  public final AtomicLong confirmations = new AtomicLong();
+
   /// Counts the requests that found no leader.
   public final AtomicLong refusals = new AtomicLong();
 
@@ -484,7 +487,7 @@ public final class TestShards implements AutoCloseable {
     }
 
     private CompletableFuture<Void> enqueue(WriteBatch batch, CompletableFuture<Boolean> start) {
-      confirmReads();
+      requireLeader();
       if (rejectsBatch.test(shard)) {
         throw new LimitException("the tables are full");
       }
@@ -509,7 +512,7 @@ public final class TestShards implements AutoCloseable {
 
     private synchronized CompletableFuture<Void> write(WriteBatch batch) {
       beforeWrite.accept(shard);
-      confirmReads();
+      requireLeader();
       checkRuns(batch);
       if (shard == 0) {
         onLocalWrite.accept(batch);
@@ -537,6 +540,11 @@ public final class TestShards implements AutoCloseable {
 
     @Override
     public void confirmReads() {
+      confirmations.incrementAndGet();
+      requireLeader();
+    }
+
+    private void requireLeader() {
       if (ended) {
         throw new SqlException(SqlState.ADMIN_SHUTDOWN, "this node is no longer the leader");
       }
