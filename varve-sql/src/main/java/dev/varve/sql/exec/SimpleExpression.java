@@ -110,7 +110,7 @@ public final class SimpleExpression {
     } finally {
       instance.environment.finish();
       idle = instance;
-      context.releaseCharges();
+      context.endExpression();
     }
   }
 }

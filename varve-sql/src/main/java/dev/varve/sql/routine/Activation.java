@@ -1,6 +1,8 @@
 package dev.varve.sql.routine;
 
 import dev.varve.sql.catalog.Schema;
+import dev.varve.sql.setting.Settings;
+import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
@@ -23,6 +25,11 @@ final class Activation {
   /// The number of enclosing blocks that have exception handlers.
   int guarded;
 
+  private @Nullable Lookup lastLookup;
+
+  /// A result of [#schema], with everything whose change can outdate it.
+  private record Lookup(Schema found, Schema committed, Settings.Mark settings, int statement) {}
+
   Activation(
       RoutineRunner runner, StatementContext caller, boolean fresh, boolean ownsTransaction) {
     this.runner = runner;
@@ -40,6 +47,24 @@ final class Activation {
     return context.transaction().nesting().refresh(context, fresh);
   }
 
+  /// Like [#schema], for an expression that reads no table. It looks again only after a statement
+  /// of this transaction, a changed setting, or a committed change of the schema.
+  @SuppressWarnings("ReferenceEquality")
+  Schema schemaOfExpression() {
+    SqlTransaction transaction = context.transaction();
+    Schema committed = transaction.store().schema();
+    Settings.Mark settings = context.settings().mark();
+    Lookup last = lastLookup;
+    if (last == null
+        || last.committed != committed
+        || last.settings != settings
+        || last.statement != transaction.lastStatement()
+        || last.found != context.schema()) {
+      lastLookup = last = new Lookup(schema(), committed, settings, transaction.lastStatement());
+    }
+    return last.found;
+  }
+
   <T> T run(Function<StatementContext, T> statement) {
     return context.transaction().nesting().run(context, fresh, statement);
   }
@@ -53,6 +78,7 @@ final class Activation {
                   + " roll back, and not within a block that has exception handlers.");
     }
     leave();
+    lastLookup = null;
     root = runner.host().endTransaction(commit, chain);
     context = root.transaction().nesting().enter(root);
   }

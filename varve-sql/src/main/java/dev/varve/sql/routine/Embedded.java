@@ -68,6 +68,10 @@ final class Embedded {
       if (current != schema) {
         return false;
       }
+      return assumed.isEmpty() || assumptionsHold(scope);
+    }
+
+    private boolean assumptionsHold(Scope scope) {
       for (Map.Entry<Integer, SqlType> each : assumed.entrySet()) {
         if (!Conversions.isIdentical(each.getValue(), scope.typeOf(each.getKey()))) {
           return false;
@@ -125,7 +129,7 @@ final class Embedded {
 
   /// Returns the statement as an expression that needs no query, or null.
   @Nullable SimpleExpression simple(Activation on, Scope scope) {
-    Schema schema = on.schema();
+    Schema schema = on.schemaOfExpression();
     if (direct == null || !direct.fits(schema, scope)) {
       Plan plan = new Plan(schema);
       plan.simple =

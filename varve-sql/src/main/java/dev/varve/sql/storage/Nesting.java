@@ -52,6 +52,7 @@ public final class Nesting {
 
   /// Returns the context of a routine, which must be passed to [#leave].
   public StatementContext enter(StatementContext caller) {
+    caller.releaseCredit();
     callers = Lazy.add(callers, caller);
     caller.suspendedAt = transaction.lastStatement();
     return caller.borrow();
@@ -70,6 +71,7 @@ public final class Nesting {
   ///
   /// @param fresh whether it gets a snapshot of its own
   public <T> T run(StatementContext routine, boolean fresh, Function<StatementContext, T> body) {
+    routine.releaseCredit();
     if (fresh && !transaction.isEnded()) {
       return transaction.run(routine.generatedId, body);
     }

@@ -104,6 +104,10 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   private @Nullable Instant start;
   private long charged;
   private long scratch;
+
+  /// What earlier expressions of a routine were charged, and the next can use without asking.
+  private long credit;
+
   private boolean keepOpen;
   private boolean reading;
   private boolean closed;
@@ -504,7 +508,9 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
   @Override
   public void charge(long bytes) {
     assert !closed : "charged to a closed statement";
-    transaction.memory.charge(bytes);
+    long prepaid = Math.clamp(bytes, 0, credit);
+    transaction.memory.charge(bytes - prepaid);
+    credit -= prepaid;
     charged += bytes;
   }
 
@@ -516,12 +522,31 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     }
   }
 
-  /// Releases what has been charged, for a routine's context whose expression has ended.
+  /// Releases what has been charged, for a context that runs one thing after another.
   public void releaseCharges() {
     if (charged > 0) {
       transaction.memory.charge(-charged);
       charged = 0;
       scratch = 0;
+    }
+  }
+
+  /// Like [#releaseCharges], but keeps up to a sixteenth of the budget for the routine's next
+  /// expression. A loop over a large value would otherwise reserve it in every round.
+  public void endExpression() {
+    if (charged > 0 && credit + charged <= store().options().memory().bytes() / 16) {
+      credit += charged;
+      charged = 0;
+      scratch = 0;
+    }
+    releaseCharges();
+  }
+
+  /// Releases what [#endExpression] has kept, before another context needs memory.
+  void releaseCredit() {
+    if (credit > 0) {
+      transaction.memory.charge(-credit);
+      credit = 0;
     }
   }
 
@@ -749,7 +774,7 @@ public sealed class StatementContext implements FunctionContext, AutoCloseable
     if (!closed) {
       closed = true;
       transaction.interrupts.contexts--;
-      transaction.memory.charge(-charged);
+      transaction.memory.charge(-charged - credit);
       transaction.addReaders(reading ? -1 : 0);
       while (!cursors.isEmpty()) {
         cursors.getLast().close();

@@ -43,6 +43,59 @@ class RoutinesTest {
   }
 
   @Test
+  void an_expression_in_a_loop_sees_each_change_of_its_function() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      assertEquals(
+          "[[aabbccdd]]",
+          run(
+              session,
+              """
+              CREATE SCHEMA other;
+              CREATE FUNCTION public.letter() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN ''a''; END';
+              CREATE FUNCTION other.letter() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN ''b''; END';
+              CREATE FUNCTION public.change(round int) RETURNS bool LANGUAGE plpgsql AS $$ BEGIN
+                IF round = 2 THEN
+                  SET search_path = other;
+                ELSIF round IN (4, 6) THEN
+                  EXECUTE format('CREATE OR REPLACE FUNCTION letter() RETURNS text LANGUAGE plpgsql AS %L',
+                    format('BEGIN RETURN %L; END', chr(97 + round / 2)));
+                END IF;
+                RETURN true;
+              END $$;
+              CREATE FUNCTION letters() RETURNS text LANGUAGE plpgsql AS $$
+              DECLARE seen text := ''; done bool; BEGIN
+                FOR round IN 1..8 LOOP
+                  seen := seen || letter();
+                  done := public.change(round);
+                END LOOP;
+                RETURN seen;
+              END $$;
+              SELECT letters()
+              """));
+    }
+  }
+
+  @Test
+  void nested_calls_do_not_keep_the_memory_of_finished_expressions(@TempDir Path directory) {
+    try (Database database =
+            Database.owning(Varve.open(directory, StoreOptions.defaults().with("memory", "8MiB")));
+        Session session = database.session()) {
+      assertEquals(
+          "[[40]]",
+          run(
+              session,
+              """
+              CREATE FUNCTION deep(level int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+                ASSERT length(repeat('x', 100000 + level)) > 0;
+                RETURN CASE WHEN level = 0 THEN 0 ELSE 1 + deep(level - 1) END;
+              END $$;
+              SELECT deep(40)
+              """));
+    }
+  }
+
+  @Test
   @Tag("slow")
   void function_too_large_for_the_cache_is_not_charged_once_per_row(@TempDir Path directory) {
     try (Database database =
@@ -109,20 +162,19 @@ class RoutinesTest {
   void recursion_ends_with_an_error_that_a_handler_can_catch_on_any_stack() throws Exception {
     for (long stack : new long[] {512 << 10, 64 << 20}) {
       FutureTask<String> depth =
-          new FutureTask<>(
-              () -> {
-                try (Database database = Database.inMemory();
-                    Session session = database.session()) {
-                  return run(
-                      session,
-                      """
-                      CREATE FUNCTION deep(n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
-                        RETURN (SELECT deep(n + 1));
-                      EXCEPTION WHEN statement_too_complex THEN RETURN n; END $$;
-                      SELECT deep(1)\
-                      """);
-                }
-              });
+          new FutureTask<>(() -> {
+            try (Database database = Database.inMemory();
+                Session session = database.session()) {
+              return run(
+                  session,
+                  """
+                  CREATE FUNCTION deep(n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+                    RETURN (SELECT deep(n + 1));
+                  EXCEPTION WHEN statement_too_complex THEN RETURN n; END $$;
+                  SELECT deep(1)\
+                  """);
+            }
+          });
       new Thread(null, depth, "recursion", stack).start();
       int reached = Integer.parseInt(depth.get().replaceAll("\\D", ""));
       assertTrue(
