@@ -34,11 +34,14 @@ final class Covers {
     @Override
     int[] positions(Term term) {
       WorkMeter.spend(hits.size());
-      return hits.stream()
-          .filter(hit -> hit.term.equals(term))
-          .mapToInt(Hit::position)
-          .distinct()
-          .toArray();
+      int[] positions = new int[hits.size()];
+      int count = 0;
+      for (Hit hit : hits) {
+        if (hit.term.equals(term) && (count == 0 || positions[count - 1] != hit.position)) {
+          positions[count++] = hit.position;
+        }
+      }
+      return Arrays.copyOf(positions, count);
     }
   }
 

@@ -21,6 +21,9 @@ public record HeadlineOptions(
     int shortWord,
     int maxFragments,
     boolean highlightAll) {
+  /// The options of a call that gives none.
+  static final HeadlineOptions DEFAULTS = parse("");
+
   /// Reads a list such as `StartSel=<em>, FragmentDelimiter=" | "`.
   public static HeadlineOptions parse(String text) {
     Map<String, String> given = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -179,7 +179,9 @@ final class TextSearchFunctions {
   private static UnaryOperator<String> headlines(
       LanguageType.Value language, Arguments a, int first) {
     Analyzer analyzer = analyzer(language, a);
-    HeadlineOptions options = HeadlineOptions.parse(a.text(first + 2, ""));
+    String given = a.text(first + 2, "");
+    HeadlineOptions options =
+        given.isEmpty() ? HeadlineOptions.DEFAULTS : HeadlineOptions.parse(given);
     return text ->
         Headline.of(analyzer, text, TsValueFunctions.query(a, first + 1), options, a.context());
   }

@@ -22,6 +22,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
@@ -39,8 +40,8 @@ final class OutboxRead {
 
   final List<Outbox.Change> changes = new ArrayList<>();
 
-  /// The marks of [#changes], with their values.
-  final Map<ByteBuffer, byte[]> marks = new HashMap<>();
+  /// The marks of [#changes], with their values. They are removed fastest in this order.
+  final Map<ByteBuffer, byte[]> marks = new LinkedHashMap<>();
 
   /// The marks of those that delete a row.
   final Map<ByteBuffer, Mark> deletions = new HashMap<>();

@@ -34,23 +34,25 @@ interface Postings extends AutoCloseable {
       this.space = space;
       this.term = term;
       entries = context.entries(space, KeyRange.prefix(term), false);
-      step();
-    }
-
-    private void step() {
       current = entries.next() ? entries.value().toArray() : null;
     }
 
     @Override
     public byte @Nullable [] advance(byte[] target) {
-      for (int steps = 0; current != null && Arrays.compareUnsigned(current, target) < 0; steps++) {
-        if (steps == STEPS_MAX) {
+      if (current == null || Arrays.compareUnsigned(current, target) >= 0) {
+        return current;
+      }
+      int steps = 0;
+      boolean found;
+      do {
+        if (steps++ == STEPS_MAX) {
           KeyRange rest = KeyRange.atLeast(Keys.concat(term, target));
           entries.close();
           entries = context.untrackedEntries(space, KeyRange.prefix(term).intersect(rest), false);
         }
-        step();
-      }
+        found = entries.next();
+      } while (found && entries.value().compareTo(target) < 0);
+      current = found ? entries.value().toArray() : null;
       return current;
     }
 

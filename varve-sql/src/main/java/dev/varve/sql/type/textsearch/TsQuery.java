@@ -34,6 +34,9 @@ public record TsQuery(@Nullable Node root) implements Datum {
     default int depth() {
       return 0;
     }
+
+    /// Returns the size of the lexemes here and below in UTF-8, with a terminator for each.
+    int textBytes();
   }
 
   /// The operators, with their codes in the binary form and their precedence.
@@ -69,6 +72,11 @@ public record TsQuery(@Nullable Node root) implements Datum {
       this.prefix = prefix;
     }
 
+    @Override
+    public int textBytes() {
+      return utf8.length + 1;
+    }
+
     /// Returns the lexeme.
     public String lexeme() {
       return lexeme;
@@ -92,7 +100,8 @@ public record TsQuery(@Nullable Node root) implements Datum {
 
   /// An operator and its operands. `NOT` has its one operand on both sides.
   public record Operation(
-      Operator operator, int distance, Node left, Node right, int size, int depth) implements Node {
+      Operator operator, int distance, Node left, Node right, int size, int depth, int textBytes)
+      implements Node {
     /// Checks the limits.
     public Operation {
       checkLimits(size, depth);
@@ -106,7 +115,8 @@ public record TsQuery(@Nullable Node root) implements Datum {
           left,
           right,
           1 + left.size() + (operator == Operator.NOT ? 0 : right.size()),
-          1 + Math.max(left.depth(), right.depth()));
+          1 + Math.max(left.depth(), right.depth()),
+          left.textBytes() + (operator == Operator.NOT ? 0 : right.textBytes()));
     }
 
     /// Negates a node.
@@ -161,7 +171,13 @@ public record TsQuery(@Nullable Node root) implements Datum {
 
   /// Returns the terms in the order of [#nodes].
   public List<Term> terms() {
-    return nodes().stream().filter(Term.class::isInstance).map(Term.class::cast).toList();
+    List<Term> terms = new ArrayList<>();
+    for (Node node : nodes()) {
+      if (node instanceof Term term) {
+        terms.add(term);
+      }
+    }
+    return terms;
   }
 
   @Override

@@ -29,12 +29,13 @@ public final class TsQueryType extends DataType {
   }
 
   private static int textBytes(TsQuery query) {
-    return query.terms().stream().mapToInt(term -> term.utf8.length + 1).sum();
+    return query.root() == null ? 0 : query.root().textBytes();
   }
 
   @Override
   public long size(Object value) {
-    return 80L * ((TsQuery) value).nodes().size() + 2L * textBytes((TsQuery) value);
+    Node root = ((TsQuery) value).root();
+    return root == null ? 0 : 80L * root.size() + 2L * root.textBytes();
   }
 
   @Override
