@@ -28,10 +28,12 @@ final class ServerTraining {
       SqlTraining sql = new SqlTraining(server);
       DeviceTraining.runOnce(server);
       sql.createTables();
+      FeatureTraining.createTables(server);
       for (int pass = 0; pass < passes; pass++) {
         redis.runPass(requests);
         sql.runPass(requests / 2);
         sql.analyze(Math.ceilDiv(requests, 1600));
+        FeatureTraining.runPass(server, Math.ceilDiv(requests, 2400));
         server.fetch("/metrics");
       }
     }
