@@ -208,11 +208,14 @@ public final class ParquetImport {
 
     @Override
     public boolean advance() throws IOException {
-      if (done++ % 1024 == 0) {
-        listener.progress(done - 1, total);
-      }
+      done++;
       row = rows.next();
       return row != null;
+    }
+
+    @Override
+    public void reportProgress() {
+      listener.progress(Math.min(done, total), total);
     }
 
     @Override

@@ -1,18 +1,17 @@
 package dev.varve.parquet;
 
 import static java.nio.ByteOrder.LITTLE_ENDIAN;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.varve.sql.type.Interval;
 import dev.varve.sql.type.Json;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.SqlType;
+import dev.varve.sql.type.ValueCodec;
 import dev.varve.sql.type.time.DateTimes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -208,10 +207,6 @@ final class Scalars {
   }
 
   static String text(Binary value) {
-    try {
-      return UTF_8.newDecoder().decode(value.toByteBuffer()).toString();
-    } catch (CharacterCodingException e) {
-      throw new SqlException(SqlState.CHARACTER_NOT_IN_REPERTOIRE, "the text is not UTF-8", e);
-    }
+    return ValueCodec.text(value.toByteBuffer());
   }
 }

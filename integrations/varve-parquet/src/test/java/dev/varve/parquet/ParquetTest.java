@@ -258,6 +258,6 @@ class ParquetTest {
             "optional binary s (STRING);",
             (out, _) -> out.addBinary(Binary.fromConstantByteArray(new byte[] {(byte) 0xE9}))),
         "e");
-    assertEquals(List.of("1: column s: the text is not UTF-8"), db.rejected);
+    assertEquals(List.of("1: column s: the text is not valid UTF-8"), db.rejected);
   }
 }

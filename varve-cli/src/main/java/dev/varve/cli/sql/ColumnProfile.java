@@ -134,23 +134,33 @@ final class ColumnProfile {
     values++;
     hasUnquoted |= kind != Kind.QUOTED;
     hasMarked = hasMarked || (kind == Kind.QUOTED && CsvDialect.isMarked(text));
-    read(text, kind, line);
-    if (declared == null && readings.removeIf(r -> r.matches < values) && readings.isEmpty()) {
+    int readers = read(text.strip(), text, kind, line);
+    if (declared == null
+        && readers < readings.size()
+        && readings.removeIf(r -> r.matches < values)
+        && readings.isEmpty()) {
       outlier =
           "column " + name + " stays text because of " + Values.describe(text) + " in line " + line;
     }
   }
 
-  /// Gives a value to each notation that can read it, and records where they disagree.
-  private void read(String text, Kind kind, long line) {
+  /// Gives a value to each notation that can read it, and records where they disagree. Returns
+  /// their number.
+  private int read(String stripped, String text, Kind kind, long line) {
     Object first = null;
     Reading reader = null;
     int readers = 0;
     boolean differ = false;
     for (Reading reading : readings) {
-      Object value = parse(reading.notation, text, kind);
+      // Both notations for numbers read an integer of digits alike.
+      Object value =
+          first instanceof Long
+                  && reading.notation.isNumber()
+                  && (kind == Kind.NUMBER || Notation.digitsAt(text, 0) == text.length())
+              ? first
+              : parse(reading.notation, text, kind);
       if (value != null) {
-        reading.add(kind == Kind.NUMBER ? null : text.strip(), value, line);
+        reading.add(kind == Kind.NUMBER ? null : stripped, value, line);
         differ |= first != null && !first.equals(value);
         if (differ && ambiguous == null) {
           ambiguous = ambiguity(line, text, requireNonNull(first), value);
@@ -164,10 +174,11 @@ final class ColumnProfile {
     if (reader != null && readers == 1) {
       reader.isNeeded = true;
     } else if (reader != null && differ && reader.notation.isNumber()) {
-      clues.addAmbiguous(text.strip());
+      clues.addAmbiguous(stripped);
     } else if (first instanceof Long integer) {
       clues.addPlain(integer);
     }
+    return readers;
   }
 
   private String ambiguity(long line, String text, Object one, Object other) {
@@ -220,12 +231,13 @@ final class ColumnProfile {
         || (kind == Kind.GUARDED && declared == null)) {
       return null;
     }
+    String stripped = text.strip();
     Object value =
-        notation.parse(text.strip(), firstYear == null ? TwoDigitYears.USUAL_FIRST : firstYear);
+        notation.parse(stripped, firstYear == null ? TwoDigitYears.USUAL_FIRST : firstYear);
     return value != null
             && declared == null
             && notation.isDate()
-            && Reading.isUnlikelyDate(text.strip(), value)
+            && Reading.isUnlikelyDate(stripped, value)
         ? null
         : value;
   }

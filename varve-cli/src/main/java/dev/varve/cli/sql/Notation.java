@@ -5,8 +5,6 @@ import dev.varve.sql.type.Decimals;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.math.BigDecimal;
-import java.time.DateTimeException;
-import java.time.LocalDate;
 import java.time.Month;
 import java.util.List;
 import java.util.Locale;
@@ -96,30 +94,12 @@ public enum Notation {
     return false;
   }
 
-  /// Returns whether the text starts with a date such as `2026-01-31`.
-  static boolean startsWithIsoDate(String text) {
-    return startsWith(text, "0000-00-00");
-  }
-
-  /// In `shape`, a zero stands for any digit.
-  private static boolean startsWith(String text, String shape) {
-    for (int i = 0; i < shape.length(); i++) {
-      if (i == text.length()
-          || (shape.charAt(i) == '0'
-              ? !isDigit(text.charAt(i))
-              : shape.charAt(i) != text.charAt(i))) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private static boolean isDigit(char c) {
     return c >= '0' && c <= '9';
   }
 
   /// Returns the number of consecutive digits from a position on.
-  private static int digitsAt(String text, int from) {
+  static int digitsAt(String text, int from) {
     int end = from;
     while (end < text.length() && isDigit(text.charAt(end))) {
       end++;
@@ -134,7 +114,7 @@ public enum Notation {
     if (text.isEmpty() || text.length() > LENGTH_MAX || !mayMatch(text)) {
       return null;
     }
-    Object usual = isNumber() ? plainNumber(text) : this == YMD ? isoTime(text) : null;
+    Object usual = isNumber() ? plainNumber(text) : this == YMD ? IsoTimes.parse(text) : null;
     return usual != null ? usual : parseByPattern(text, firstYear);
   }
 
@@ -145,19 +125,39 @@ public enum Notation {
       case BOOLEAN -> digits == 0 && text.length() <= "false".length();
       case POINT, COMMA ->
           digits == 0 ? !Character.isLetter(text.charAt(0)) : mayFollowDigits(text, digits);
-      case YMD -> true;
-      case DMY, MDY, SHORT_YMD, TIME -> digits == 1 || digits == 2;
+      case YMD ->
+          digits == 4
+              ? isAt(text, digits, "-/")
+              : digits == 0
+                  ? hasMonthAt(text, 0)
+                  : digits <= 2 && isAt(text, digits, " -") && hasMonthAt(text, digits + 1);
+      case DMY, MDY, SHORT_YMD -> (digits == 1 || digits == 2) && isAt(text, digits, "-/.");
+      case TIME -> (digits == 1 || digits == 2) && isAt(text, digits, ":");
       case UUID -> text.length() == UUID_LENGTH;
     };
+  }
+
+  private static boolean isAt(String text, int at, String choices) {
+    return at < text.length() && choices.indexOf(text.charAt(at)) >= 0;
+  }
+
+  private static boolean hasMonthAt(String text, int at) {
+    for (Month month : Month.values()) {
+      if (text.regionMatches(true, at, month.name(), 0, 3)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// After the first digits, the only letter is an exponent's, and the other notation's decimal
   /// separator must start a group.
   private boolean mayFollowDigits(String text, int at) {
     char next = at < text.length() ? text.charAt(at) : ' ';
-    return next == (this == POINT ? ',' : '.')
-        ? digitsAt(text, at + 1) <= 3
-        : next == 'e' || next == 'E' || !Character.isLetter(next);
+    if (next == (this == POINT ? ',' : '.')) {
+      return at <= 3 && digitsAt(text, at + 1) <= 3 && text.length() > at + 3;
+    }
+    return next == 'e' || next == 'E' || !Character.isLetter(next);
   }
 
   /// Reads a number of up to 18 digits without groups or an exponent, and otherwise returns null.
@@ -181,27 +181,6 @@ public enum Notation {
     }
     unscaled = start == 0 ? unscaled : -unscaled;
     return scale == 0 ? (Object) unscaled : BigDecimal.valueOf(unscaled, scale);
-  }
-
-  /// Reads an ordinary date, or a time in whole seconds, of ISO 8601, and otherwise returns null.
-  private static @Nullable Object isoTime(String text) {
-    boolean hasTime =
-        text.length() == 19
-            && (startsWith(text, "0000-00-00 00:00:00") || startsWith(text, "0000-00-00T00:00:00"));
-    if (!(hasTime || (text.length() == 10 && startsWithIsoDate(text))) || text.charAt(0) == '0') {
-      return null;
-    }
-    try {
-      LocalDate date =
-          LocalDate.of(100 * pair(text, 0) + pair(text, 2), pair(text, 5), pair(text, 8));
-      return hasTime ? date.atTime(pair(text, 11), pair(text, 14), pair(text, 17)) : date;
-    } catch (DateTimeException _) {
-      return null; // SQL also accepts 24:00:00 and leap seconds.
-    }
-  }
-
-  private static int pair(String digits, int at) {
-    return 10 * (digits.charAt(at) - '0') + digits.charAt(at + 1) - '0';
   }
 
   /// Defines the results of [#parse], which takes shortcuts.

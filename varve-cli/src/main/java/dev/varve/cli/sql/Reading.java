@@ -52,7 +52,7 @@ final class Reading {
 
   /// Returns whether a date's year makes it more likely a part number, such as `5000-1-12`.
   static boolean isUnlikelyDate(String text, Object date) {
-    if (Notation.startsWithIsoDate(text)) {
+    if (IsoTimes.startsWithDate(text)) {
       return false;
     }
     int year = TwoDigitYears.yearOf(date);
@@ -69,6 +69,15 @@ final class Reading {
     if (text == null) {
       return;
     }
+    if (notation.isNumber() && isUsualForm(text)) {
+      hasSmallOrRound |= text.length() <= 3;
+      hasQuantity = hasQuantity || text.charAt(0) == '-' || text.indexOf('.') >= 0;
+    } else if (!notation.isDate() || !IsoTimes.startsWithDate(text)) {
+      noteForm(text, value, line);
+    }
+  }
+
+  private void noteForm(String text, Object value, long line) {
     if (notation.isNumber()) {
       noteGroups(Notation.toAscii(text));
     }
@@ -89,14 +98,17 @@ final class Reading {
 
   private boolean isUsualForm(String text) {
     if (notation.isDate()) {
-      return Notation.startsWithIsoDate(text);
+      return IsoTimes.startsWithDate(text);
     }
     if (notation == Notation.TIME) {
       return text.charAt(2) == ':' && Character.isDigit(text.charAt(text.length() - 1));
     }
     for (int i = 0; notation.isNumber() && i < text.length(); i++) {
       char c = text.charAt(i);
-      if (!Character.isDigit(c) && c != '-' && (c != '.' || notation != Notation.POINT)) {
+      if ((c < '0' || c > '9')
+          && c != '-'
+          && (c != '.' || notation != Notation.POINT)
+          && !Character.isDigit(c)) {
         return false;
       }
     }

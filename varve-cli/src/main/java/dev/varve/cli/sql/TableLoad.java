@@ -15,10 +15,8 @@ import dev.varve.sql.catalog.Column;
 import dev.varve.sql.load.ExactValues;
 import dev.varve.sql.load.ResumableRows;
 import dev.varve.sql.load.TableLoader;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
-import java.io.DataInput;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
@@ -87,14 +85,15 @@ public final class TableLoad {
   /// Reads the whole source and inserts its rows. Nothing is inserted if the source cannot be read
   /// to its end, or seems to have another encoding.
   public Loaded run(Destination destination, String table, LoadSource source) throws IOException {
-    try (SpillFile spool = destination.store().createSpillFile()) {
+    try (SpillFile file = destination.store().createSpillFile()) {
+      RowSpool spool = new RowSpool(file);
       TableLoader loader = new TableLoader(destination.session(), table).limit(settings.limit());
       ExactValues exact =
           new ExactValues(destination.session().settings().zone(), settings.round());
       ProfiledInput input =
           new ProfiledInput(loader, settings, source.records().layout(), exact, notes);
       try {
-        if (!profile(source, input, spool)) {
+        if (!profile(source, input, spool, destination.session().tuning())) {
           return new Loaded(loader.table(), 0, rejected, false);
         }
         input.finish();
@@ -131,19 +130,20 @@ public final class TableLoad {
 
   /// Returns false if the load must not start. After a strict load has stopped, the remaining rows
   /// still decide the types, because a retry will add them.
-  private boolean profile(LoadSource source, ProfiledInput input, SpillFile spool)
+  private boolean profile(LoadSource source, ProfiledInput input, RowSpool spool, Tuning tuning)
       throws IOException {
     RecordReader reader = source.records();
     input.declare(reader.columns());
     reader.includeEmptyRows();
     long size = source.size();
     long position = 0;
-    try (DataOutputStream out = new DataOutputStream(spool.output())) {
+    try (FirstPass pass = new FirstPass(input, spool, tuning)) {
       for (InputRecord record; (record = reader.next()) != null; position++) {
         if (position % 1024 == 0) {
           listener.progress("reading", "bytes", source.bytesRead(), size);
         }
         if (record instanceof InputRecord.Malformed malformed) {
+          pass.finish();
           if (malformed.isFatal() || malformed.doubtsEncoding()) {
             abandon(malformed);
             return false;
@@ -151,13 +151,11 @@ public final class TableLoad {
             reject(malformed);
           }
         } else {
-          SpooledRow row = input.observe((InputRecord.Values) record, position);
-          if (complete) {
-            row.write(out);
-            records++;
-          }
+          pass.add((InputRecord.Values) record, position, complete);
+          records += complete ? 1 : 0;
         }
       }
+      pass.finish();
     }
     return true;
   }
@@ -178,24 +176,21 @@ public final class TableLoad {
 
   private final class SpooledRows implements ResumableRows.Source {
     private final ProfiledInput input;
-    private final SpillFile spool;
-    private DataInput in;
+    private final RowSpool spool;
     private SpooledRow row = new SpooledRow(0, 0, List.of());
     private long done;
 
-    SpooledRows(ProfiledInput input, SpillFile spool) {
+    SpooledRows(ProfiledInput input, RowSpool spool) throws IOException {
       this.input = input;
       this.spool = spool;
-      this.in = new DataInputStream(spool.input());
+      spool.rewind();
     }
 
     @Override
     public boolean advance() throws IOException {
       while (done < records) {
-        if (done++ % 1024 == 0) {
-          listener.progress("loading", "rows", done, records);
-        }
-        row = SpooledRow.read(in);
+        done++;
+        row = spool.next();
         if (!input.isEmpty(row)) {
           return true;
         }
@@ -205,6 +200,11 @@ public final class TableLoad {
         }
       }
       return false;
+    }
+
+    @Override
+    public void reportProgress() {
+      listener.progress("loading", "rows", done, records);
     }
 
     @Override
@@ -242,6 +242,9 @@ public final class TableLoad {
     public void reconsiderTypes() throws IOException {
       List<ColumnProfile> inferred = input.undeclared();
       while (advance()) {
+        if (done % 1024 == 0) {
+          reportProgress();
+        }
         for (SpooledRow.Field field : row.fields()) {
           if (field.text() != null) {
             inferred.get(field.column()).observe(field.text(), field.kind(), row.line());
@@ -253,8 +256,8 @@ public final class TableLoad {
     }
 
     @Override
-    public void rewind() {
-      in = new DataInputStream(spool.input());
+    public void rewind() throws IOException {
+      spool.rewind();
       done = 0;
       emptyRows = 0;
     }

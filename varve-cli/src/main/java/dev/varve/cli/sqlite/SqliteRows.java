@@ -61,6 +61,9 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
   /// Shows every value to its column, and returns the number of rows.
   long profile(List<SqliteColumn> columns) throws IOException {
     while (advance()) {
+      if (done % 1024 == 1) {
+        reportProgress();
+      }
       for (int i = 0; i < row.length; i++) {
         columns.get(i).observe(row[i]);
       }
@@ -69,10 +72,12 @@ final class SqliteRows implements ResumableRows.Source, AutoCloseable {
   }
 
   @Override
+  public void reportProgress() {
+    listener.progress((total < 0 ? "reading " : "loading ") + table, "rows", done, total);
+  }
+
+  @Override
   public boolean advance() throws IOException {
-    if (done % 1024 == 0) {
-      listener.progress((total < 0 ? "reading " : "loading ") + table, "rows", done, total);
-    }
     try {
       if (!result.next()) {
         return false;

@@ -35,6 +35,12 @@ class NotationTest {
           "2026-01-01T24:00:00",
           "1999-07-04 08:15:30",
           "2026-01-31 10:00:00.5Z",
+          "2026-03-29T01:30:00.123456+05:30",
+          "2026-03-29 23:59:59.1234560-14",
+          "9999-12-31T23:59:59-00:59",
+          "1000-01-01 00:00:00.25+15:00",
+          "12-sept-26",
+          "1.250",
           "31.01.2026",
           "1/2/26",
           "26-01-31",
@@ -44,13 +50,13 @@ class NotationTest {
           "true",
           "FALSE",
           "123e4567-e89b-12d3-a456-426614174000");
-  private static final String CHARACTERS = "0000123456789--..,,:/ Te+'a５\u00a0";
+  private static final String CHARACTERS = "0000123456789--..,,:/ TZe+'a５\u00a0";
 
   @Test
   void shortcuts_agree_with_the_patterns() {
     Random random = new Random(1);
     Set<Notation> matched = EnumSet.noneOf(Notation.class);
-    for (int i = 0; i < 30_000; i++) {
+    for (int i = 0; i < 60_000; i++) {
       String text = mutate(SAMPLES.get(i % SAMPLES.size()), random);
       for (Notation notation : Notation.values()) {
         Object expected = notation.parseByPattern(text, TwoDigitYears.USUAL_FIRST);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,24 @@ final class LoadRetryTest {
       expect(0, "resuming", db.csv("id,s\n1,a\n2,b\n3,c\n", option));
       assertEquals(THREE, db.sql("SELECT * FROM t ORDER BY id; DROP TABLE t"));
     }
+  }
+
+  @Test
+  void a_long_file_keeps_values_of_every_length_and_the_lines_of_its_rejections() {
+    Random random = new Random(1);
+    StringBuilder csv = new StringBuilder("id,s\n");
+    long characters = 0;
+    for (int id = 1; id <= 12_000; id++) {
+      // The values straddle the spool's buffer, and some have the memory to themselves.
+      int length = 1 + random.nextInt(id % 4000 == 0 ? 400_000 : id % 300 == 0 ? 20_000 : 40);
+      csv.append(id).append(',').append("é".repeat(length)).append(id == 11_111 ? ",x\n" : "\n");
+      characters += length;
+    }
+    expect(1, "line 11112 rejected", db.csv(csv.toString()));
+    expect(0, "resuming", db.csv(csv.toString().replace(",x\n", "\n")));
+    assertEquals(
+        "{'n':12000,'ids':12000,'s':" + characters + "}",
+        db.sql("SELECT count(*) n, count(DISTINCT id) ids, sum(length(s)) s FROM t"));
   }
 
   @Test

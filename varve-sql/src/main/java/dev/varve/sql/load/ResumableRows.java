@@ -9,6 +9,7 @@ import dev.varve.sql.catalog.Schema;
 import dev.varve.sql.catalog.Table;
 import dev.varve.sql.load.UnfinishedLoad.Run;
 import dev.varve.sql.storage.Storage;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.Values;
 import java.io.IOException;
@@ -38,10 +39,14 @@ public final class ResumableRows implements TableLoader.Rows {
   /// So many equal rows are no coincidence. The first run ends here, to detect an edited input.
   private static final int CONVINCING_ROWS = 16;
 
-  /// An input that can be read twice.
+  /// An input that can be read twice. A [LoadThread] may read rows while [#skip] or [#hasRejected]
+  /// runs.
   public interface Source {
     /// Moves to the next row, and returns false at the end.
     boolean advance() throws IOException;
+
+    /// Reports how far it has been read, on the load's own thread. An exception ends the load.
+    default void reportProgress() {}
 
     /// Returns the row's number. It also counts unreadable rows, which [#advance] omits.
     long position();
@@ -73,9 +78,6 @@ public final class ResumableRows implements TableLoader.Rows {
     default void reconsiderTypes() throws IOException {}
   }
 
-  /// The values that are read ahead take about this much.
-  private static final long AHEAD_BYTES = 128 << 10;
-
   /// A row of the source, with its values or the reason why it has none.
   private record Row(
       long position,
@@ -87,6 +89,27 @@ public final class ResumableRows implements TableLoader.Rows {
   private final Deque<Row> ahead = new ArrayDeque<>();
   private Row latest = new Row(0, 0, 0, new Object[0], null);
   private boolean exhausted;
+  private @Nullable IOException failure;
+  private long rowsRead;
+  private LoadThread helper = new LoadThread(Tuning.STANDARD);
+
+  /// The batch that [#helper] is reading, or null. Until it is taken, the source belongs to that.
+  private @Nullable Batch coming;
+
+  /// Consecutive rows, of which only the last can be invalid.
+  private final class Batch {
+    final List<Row> rows = new ArrayList<>();
+    long bytes;
+
+    void fill(int count) throws IOException {
+      while (bytes < LoadThread.BATCH_BYTES && rows.size() < count && advance()) {
+        Row row = read();
+        rows.add(row);
+        bytes += row.error != null ? LoadThread.BATCH_BYTES : Values.sizeOfAll(row.values);
+      }
+    }
+  }
+
   private final Source source;
   private final @Nullable Boolean resume;
   private final Consumer<String> notes;
@@ -127,6 +150,11 @@ public final class ResumableRows implements TableLoader.Rows {
     return earlier == null ? 0 : earlier.load.rejectedInRuns();
   }
 
+  /// Sets the thread that reads ahead, which the caller closes before the source.
+  void readWith(LoadThread thread) {
+    helper = thread;
+  }
+
   boolean isRemembered() {
     return records != null;
   }
@@ -146,6 +174,7 @@ public final class ResumableRows implements TableLoader.Rows {
       return;
     }
     while (!finders.stream().allMatch(RunFinder::foundAll) && source.advance()) {
+      countRow();
       long fingerprint = source.fingerprint();
       finders.forEach(finder -> finder.accept(source.position(), fingerprint));
     }
@@ -256,7 +285,11 @@ public final class ResumableRows implements TableLoader.Rows {
   @Override
   public @Nullable Object @Nullable [] next() throws IOException {
     confirm();
+    if (ahead.isEmpty() && coming != null) {
+      takeBatch(1);
+    }
     while (ahead.isEmpty() && advance()) {
+      countRow();
       if (wasAddedEarlier(index++)) {
         remember(source.position(), source.fingerprint());
       } else {
@@ -278,11 +311,7 @@ public final class ResumableRows implements TableLoader.Rows {
   @Override
   public List<Object[]> peek(int count) throws IOException {
     if (ahead.isEmpty() && (earlier == null || earlierRunsPassed == earlier.starts.size())) {
-      for (long bytes = 0; bytes < AHEAD_BYTES && ahead.size() < count && advance(); ) {
-        Row row = read();
-        ahead.add(row);
-        bytes += row.error != null ? AHEAD_BYTES : Values.sizeOfAll(row.values);
-      }
+      takeBatch(count);
     }
     List<Object[]> valid = new ArrayList<>();
     for (Row row : ahead) {
@@ -294,7 +323,47 @@ public final class ResumableRows implements TableLoader.Rows {
     return valid;
   }
 
+  /// Moves the next batch to [#ahead], and may start to read the one after it.
+  private void takeBatch(int count) throws IOException {
+    Batch batch = coming;
+    coming = null;
+    if (batch != null) {
+      awaitRows(batch);
+    } else {
+      batch = new Batch();
+      batch.fill(count);
+    }
+    ahead.addAll(batch.rows);
+    source.reportProgress();
+    if (!exhausted && helper.mayOverlap(batch.bytes)) {
+      Batch next = new Batch();
+      helper.start(() -> next.fill(TableLoader.BATCH_ROWS));
+      coming = next;
+    }
+  }
+
+  /// The rows before an unreadable one are still loaded.
+  private void awaitRows(Batch batch) throws IOException {
+    try {
+      helper.await();
+    } catch (IOException e) {
+      if (batch.rows.isEmpty()) {
+        throw e;
+      }
+      failure = e;
+    }
+  }
+
+  private void countRow() {
+    if (rowsRead++ % TableLoader.BATCH_ROWS == 0) {
+      source.reportProgress();
+    }
+  }
+
   private boolean advance() throws IOException {
+    if (failure != null) {
+      throw failure;
+    }
     exhausted = exhausted || !source.advance();
     return !exhausted;
   }

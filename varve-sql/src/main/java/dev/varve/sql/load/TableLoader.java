@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// [ResumableRows] make that true for an existing table too.
 public final class TableLoader {
   private static final int CHUNK_ROWS = 20_000;
-  private static final int BATCH_ROWS = 1024;
+  static final int BATCH_ROWS = 1024;
 
   /// The input of a load.
   public interface Rows {
@@ -290,7 +290,10 @@ public final class TableLoader {
             "INSERT INTO %s %s OVERRIDING SYSTEM VALUE VALUES (?%s)"
                 .formatted(qualified(target), list(names), ", ?".repeat(columns.size() - 1)));
     session.begin();
-    try {
+    try (LoadThread helper = new LoadThread(session.tuning())) {
+      if (rows instanceof ResumableRows resumable) {
+        resumable.readWith(helper);
+      }
       while (loaded < limit && insertNext(insert, rows)) {
         if (session.isTransactionLarge() || loaded - committed == chunkRows()) {
           commit(rows);

@@ -22,6 +22,7 @@ import dev.varve.sql.storage.SqlTransaction;
 import dev.varve.sql.storage.StatementContext;
 import dev.varve.sql.storage.remote.ShardSession;
 import dev.varve.sql.syntax.Statement;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.txn.Activities;
 import dev.varve.sql.txn.Activity;
 import dev.varve.sql.txn.Notification;
@@ -370,6 +371,11 @@ public final class Session implements AutoCloseable {
   /// Returns what other sessions see of this one.
   public Activity activity() {
     return interrupts.activity();
+  }
+
+  /// Returns the thresholds and shortcuts of the session's database.
+  public Tuning tuning() {
+    return store.tuning;
   }
 
   /// Returns the session's settings. Only the thread that runs its statements may use them.

@@ -94,6 +94,8 @@ public enum Shortcut {
   LOCKED_BACKFILL,
   /// New rows and their index entries go to the transaction's sink in batches.
   BATCHED_ROWS,
+  /// A long load converts its rows on a second thread.
+  LOAD_THREAD,
   /// The inserts of a batch run as one statement.
   SHARED_STATEMENT,
   /// A small commit across shards holds its key locks, instead of each shard's commit lock.

@@ -5,23 +5,33 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.varve.Varve;
 import dev.varve.kv.Keyspace;
+import dev.varve.kv.Store;
 import dev.varve.sql.catalog.Column;
 import dev.varve.sql.session.Database;
 import dev.varve.sql.session.Session;
 import dev.varve.sql.session.ToolSession;
+import dev.varve.sql.storage.Storage;
+import dev.varve.sql.tuning.Shortcut;
+import dev.varve.sql.tuning.Tuning;
 import dev.varve.sql.type.SqlException;
 import dev.varve.sql.type.SqlType;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Retries add each row once, wherever the earlier attempts stopped.
 final class ResumableRowsTest {
@@ -125,6 +135,47 @@ final class ResumableRowsTest {
       assertTableHas("seed " + seed, right);
       assertTrue(records().isEmpty(), "seed " + seed);
       session.execute("TRUNCATE t");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_long_load_rejects_and_resumes_alike_with_a_second_thread(boolean threaded)
+      throws IOException {
+    Tuning tuning = new Tuning(Map.of(), threaded ? Set.of() : Set.of(Shortcut.LOAD_THREAD));
+    try (Store store = Varve.inMemory();
+        Database tuned =
+            Database.through(
+                new Storage() {
+                  @Override
+                  public Store store() {
+                    return store;
+                  }
+
+                  @Override
+                  public Tuning tuning() {
+                    return tuning;
+                  }
+                });
+        Session own = ToolSession.open(tuned)) {
+      own.execute("CREATE TABLE t (n bigint CHECK (n >= 0))");
+      long[] right = LongStream.rangeClosed(1, 14_000).toArray();
+      long[] wrong = Arrays.stream(right).map(n -> n > 11_000 && n % 700 == 0 ? -n : n).toArray();
+      List<List<?>> sums = new ArrayList<>();
+      for (Numbers input :
+          List.of(new Numbers(wrong, true), new Numbers(wrong, false), new Numbers(right, true))) {
+        new TableLoader(own, "t")
+            .load(
+                List.of(new Column("n", SqlType.BIGINT, 0)),
+                List.of(),
+                null,
+                new ResumableRows(store, input, null, _ -> {}),
+                _ -> {});
+        sums.add(own.execute("SELECT count(*), count(DISTINCT n), max(n) FROM t").toList().get(0));
+      }
+      assertEquals(
+          "[[11199, 11199, 11199], [13995, 13995, 13999], [14000, 14000, 14000]]", sums.toString());
+      assertTrue(tuning.marks.wasHit(Shortcut.LOAD_THREAD));
     }
   }
 

@@ -164,6 +164,7 @@ enum Configuration {
                   Shortcut.TAKEN_SEGMENTS,
                   Shortcut.LOCAL_BRANCHES,
                   Shortcut.SHARED_STATEMENT,
+                  Shortcut.LOAD_THREAD,
                   Shortcut.SHARED_PROGRAMS,
                   Shortcut.PATCHED_ROWS,
                   Shortcut.UNIFORM_BATCHES,
