@@ -72,6 +72,8 @@ public enum Threshold {
   GREEDY_JOIN_TABLES(9, 2),
   /// The rows of a `VALUES` list that goes to the shards as data, so that the plan stays small.
   SENT_LIST_ROWS(65, 1),
+  /// The rows that a branch of a union, such as a partition, scans to drop its buffers at its end.
+  RELEASED_BRANCH_ROWS(256, 0),
   /// The rows of a system table from which planning to probe its view is faster than reading it.
   PROBED_SYSTEM_ROWS(5001, 1),
 

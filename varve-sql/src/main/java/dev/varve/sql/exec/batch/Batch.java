@@ -75,6 +75,19 @@ public final class Batch {
     return this;
   }
 
+  /// Removes all rows, and replaces the vectors by the smallest ones.
+  public void shrink() {
+    size = 0;
+    capacity = 1;
+    Arrays.setAll(columns, i -> new ColumnVector(columns[i].type, capacity));
+  }
+
+  /// Makes a view forget the vectors of others.
+  public void detach() {
+    size = 0;
+    Arrays.fill(columns, null);
+  }
+
   /// Grows the vectors so that `more` rows can be appended.
   public void reserve(int more) {
     if (size + more > capacity) {

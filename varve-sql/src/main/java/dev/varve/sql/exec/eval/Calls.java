@@ -100,7 +100,7 @@ record Calls(Environment environment) {
   }
 
   private <E extends Evaluator> E owned(E evaluator) {
-    evaluator.owner = environment;
+    environment.adopt(evaluator);
     return evaluator;
   }
 

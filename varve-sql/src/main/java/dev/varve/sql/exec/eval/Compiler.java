@@ -182,7 +182,7 @@ public final class Compiler {
   }
 
   private Evaluator describe(Evaluator evaluator, Scalar scalar, boolean invariant) {
-    evaluator.owner = environment;
+    environment.adopt(evaluator);
     evaluator.invariant = invariant;
     evaluator.source = scalar;
     evaluator.compiler = this;

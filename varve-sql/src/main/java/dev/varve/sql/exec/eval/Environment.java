@@ -43,6 +43,7 @@ public final class Environment {
   private final boolean changes;
   private @Nullable FunctionContext context;
   private long bytesSeen;
+  private @Nullable List<Evaluator> collected;
 
   /// The number of the current run.
   int run;
@@ -219,6 +220,30 @@ public final class Environment {
   void charge(long bytes) {
     functions().charge(bytes);
     bytesSeen += bytes / 2;
+  }
+
+  /// Makes this the owner of an evaluator.
+  void adopt(Evaluator evaluator) {
+    if (collected != null && evaluator.owner == null) {
+      collected.add(evaluator);
+    }
+    evaluator.owner = this;
+  }
+
+  /// Builds operators, and adds the evaluators that they get to a list.
+  public <T> T collecting(List<Evaluator> evaluators, Supplier<T> build) {
+    List<Evaluator> outer = collected;
+    collected = evaluators;
+    try {
+      return build.get();
+    } finally {
+      collected = outer;
+    }
+  }
+
+  /// Returns a number that grows by at least one for each row that the run scans.
+  public long progress() {
+    return bytesSeen;
   }
 
   /// Returns whether the run saw so little data that its buffers are worth keeping for the next.

@@ -59,7 +59,11 @@ public abstract class Evaluator {
 
   private @Nullable Boolean portable;
   private @Nullable ColumnVector result;
+
+  /// What was charged for results, and in all, in the run `heldRun`.
   private long held;
+
+  private long charged;
   private int heldRun;
   private boolean many;
 
@@ -242,13 +246,36 @@ public abstract class Evaluator {
     if (bytes < LARGE_BYTES || owner == null) {
       return;
     }
-    if (heldRun != owner.run) {
-      heldRun = owner.run;
-      held = 0;
-    }
+    joinRun(owner);
     if (bytes >= held + LARGE_BYTES) {
-      owner.charge(bytes - held);
+      charge(owner, bytes - held);
       held = bytes;
+    }
+  }
+
+  private void joinRun(Environment environment) {
+    if (heldRun != environment.run) {
+      heldRun = environment.run;
+      held = 0;
+      charged = 0;
+    }
+  }
+
+  private void charge(Environment environment, long bytes) {
+    joinRun(environment);
+    environment.charge(bytes);
+    charged += bytes;
+  }
+
+  /// Drops this evaluator's buffers and their charges, but not those of its operands. It stays
+  /// usable.
+  public void release() {
+    if (owner != null && !invariant) {
+      joinRun(owner);
+      owner.functions().charge(-charged);
+      charged = 0;
+      held = 0;
+      result = null;
     }
   }
 
@@ -277,7 +304,7 @@ public abstract class Evaluator {
     if (result == null || result.capacity() < batch.size) {
       int capacity = Math.min(Batch.MAX_ROWS, 2 * batch.size);
       if (owner != null) {
-        owner.charge(9L * (capacity - (result == null ? 0 : result.capacity())));
+        charge(owner, 9L * (capacity - (result == null ? 0 : result.capacity())));
       }
       result = new ColumnVector(type, capacity);
     }

@@ -28,6 +28,13 @@ final class Like extends Evaluator {
   }
 
   @Override
+  public void release() {
+    super.release();
+    dictionary = null;
+    bytes = "";
+  }
+
+  @Override
   public @Nullable Object value(Batch batch, int row) {
     return args[0].value(batch, row) instanceof String text
             && args[1].value(batch, row) instanceof String pattern

@@ -70,6 +70,13 @@ final class PerValue extends Evaluator {
   }
 
   @Override
+  public void release() {
+    super.release();
+    reset();
+    states = new byte[0];
+  }
+
+  @Override
   public @Nullable Object value(Batch batch, int row) {
     return function.value(batch, row);
   }

@@ -5,6 +5,7 @@ import dev.varve.sql.tuning.Shortcut;
 import dev.varve.sql.type.ColumnVector;
 import dev.varve.sql.type.Dictionary;
 import dev.varve.sql.type.SqlType;
+import java.util.Arrays;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,12 @@ final class TextCall extends Evaluator {
     this.name = name;
     this.general = general;
     this.args = args;
+  }
+
+  @Override
+  public void release() {
+    super.release();
+    Arrays.setAll(operands, _ -> new TextSlices());
   }
 
   /// Returns this kind of evaluator for a built-in function where it applies, and otherwise the

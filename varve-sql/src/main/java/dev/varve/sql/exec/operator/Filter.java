@@ -74,6 +74,14 @@ final class Filter extends Operator.Pipe {
   }
 
   @Override
+  void release() {
+    super.release();
+    buffers.shrink();
+    out.detach();
+    current = null;
+  }
+
+  @Override
   void narrow(int column, RowBound bound) {
     if (condition.cannotFail()) {
       boolean nulls = bound.nulls() && !condition.rejectsNulls(kept[column]);

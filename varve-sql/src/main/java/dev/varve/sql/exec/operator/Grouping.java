@@ -174,6 +174,8 @@ final class Grouping implements Source {
           || !shape.calls.isEmpty()
           || batch.columns[0].dictionary == null
           || !workspace.tuning.allows(Shortcut.SEEN_CODES)) {
+        // It would keep the dictionary of an earlier partition.
+        seen = null;
         return batch;
       }
       seen = seen != null ? seen : new SeenCodes(shape.input);

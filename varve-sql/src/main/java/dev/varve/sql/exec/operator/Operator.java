@@ -27,6 +27,9 @@ public abstract class Operator implements Source {
   /// Releases cursors, memory and files. Does nothing if the operator is not open.
   public abstract void close();
 
+  /// Drops the buffers that a closed operator and its inputs keep for the next [#open].
+  void release() {}
+
   /// Hands the rows over to several threads, or returns null and keeps them. It is called after
   /// [#open] and before [#next]. An operator first checks that it can be copied and then asks its
   /// input, whose division it must use. It stays open, but unread, while the copies work.
@@ -90,6 +93,11 @@ public abstract class Operator implements Source {
     @Override
     public void close() {
       input.close();
+    }
+
+    @Override
+    void release() {
+      input.release();
     }
   }
 

@@ -758,12 +758,13 @@ public final class OperatorBuilder {
     List<Var> layout = among(union.columns(), plus(needed, SortKey.columns(union.order())));
     List<Operator> inputs = new ArrayList<>();
     for (Rel.Branch branch : union.branches()) {
-      inputs.add(
-          select(
-              branch.plan(),
-              Arrays.stream(positions(layout, union.columns()))
-                  .mapToObj(branch.columns()::get)
-                  .toList()));
+      List<Var> columns =
+          Arrays.stream(positions(layout, union.columns()))
+              .mapToObj(branch.columns()::get)
+              .toList();
+      List<Evaluator> evaluators = new ArrayList<>();
+      Operator rows = environment.collecting(evaluators, () -> select(branch.plan(), columns));
+      inputs.add(union.order().isEmpty() ? new UnionBranch(environment, rows, evaluators) : rows);
     }
     Supplier<List<Operator>> chosen = chosen(union.pruning(), inputs);
     return new Node(

@@ -44,6 +44,12 @@ final class Pipes {
           : null;
     }
 
+    @Override
+    void release() {
+      super.release();
+      out.detach();
+    }
+
     /// Returns whether the columns are distinct columns of the input.
     private boolean onlyReorders() {
       return Arrays.stream(values)
@@ -135,6 +141,14 @@ final class Pipes {
       failure.open(expectedRows);
       batch = null;
       rows = 1;
+    }
+
+    @Override
+    void release() {
+      super.release();
+      slice.shrink();
+      out.detach();
+      batch = null;
     }
 
     @Override

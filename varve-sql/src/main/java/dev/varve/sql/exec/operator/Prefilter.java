@@ -51,6 +51,11 @@ final class Prefilter extends Operator.Pipe {
   }
 
   @Override
+  void release() {
+    rows.release();
+  }
+
+  @Override
   boolean defer(boolean[] late) {
     return rows.defer(late);
   }

@@ -30,6 +30,12 @@ final class RowFetch extends Operator.Pipe {
   }
 
   @Override
+  void release() {
+    super.release();
+    out.shrink();
+  }
+
+  @Override
   public @Nullable Batch next() {
     out.clear();
     do {

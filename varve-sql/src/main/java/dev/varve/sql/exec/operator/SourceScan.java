@@ -208,6 +208,11 @@ sealed class SourceScan extends Operator {
   }
 
   @Override
+  void release() {
+    out.shrink();
+  }
+
+  @Override
   void narrow(int column, RowBound bound) {
     if (rows != null) {
       rows.narrow(new ZoneBound(columns[column], bound.upper(), bound.value(), bound.nulls()));
