@@ -38,7 +38,6 @@ public interface Participant {
   /// Why a mark is taken.
   enum Point {
     STATEMENT,
-    NESTED_STATEMENT,
     SAVEPOINT
   }
 

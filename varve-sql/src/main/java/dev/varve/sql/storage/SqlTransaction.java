@@ -75,6 +75,8 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
 
   boolean mayRestart = true;
 
+  int runningStatements;
+
   /// Whether a derived index must be told of the commit.
   boolean recordedChanges;
 
@@ -227,6 +229,11 @@ public final class SqlTransaction extends Transaction implements AutoCloseable {
   /// Returns whether a commit would change rows or the schema.
   public boolean hasChanges() {
     return hasLocalChanges() || participants.any(Participant::hasChanges);
+  }
+
+  /// Returns how many statements are running, one within the other.
+  public int runningStatements() {
+    return runningStatements;
   }
 
   /// Returns a number that grows with each row that is inserted, updated or deleted in this store.

@@ -21,16 +21,13 @@ final class StatementAttempts {
   /// See [SqlTransaction#run].
   static <T> T run(
       SqlTransaction transaction, long lastInsertId, Function<StatementContext, T> body) {
-    SqlTransaction.Mark start =
-        transaction.point(
-            transaction.outermost() != null
-                ? Participant.Point.NESTED_STATEMENT
-                : Participant.Point.STATEMENT);
+    SqlTransaction.Mark start = transaction.point(Participant.Point.STATEMENT);
     int notices = transaction.interrupts.notices().count();
     AdvisoryLocks advisory = transaction.interrupts.advisoryLocks;
     AdvisoryLocks.Counts sessionLocks =
         advisory == null ? AdvisoryLocks.Counts.NONE : advisory.counts();
     List<Runnable> keptLocks = Lazy.list();
+    transaction.runningStatements++;
     try {
       for (int staleRuns = 0; ; ) {
         transaction.interrupts.check();
@@ -59,6 +56,7 @@ final class StatementAttempts {
         }
       }
     } finally {
+      transaction.runningStatements--;
       for (int i = 0; i < keptLocks.size(); i++) {
         keptLocks.get(i).run();
       }

@@ -19,6 +19,7 @@ import dev.varve.sql.type.SqlState;
 import dev.varve.sql.type.WorkMeter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -53,10 +54,12 @@ public abstract sealed class Branches implements Participant
   /// The number of steps that may have changed something. A rollback names one of them.
   long position;
 
-  /// The positions of the last savepoint and of the running statement. No rollback goes between.
-  long pinned;
+  /// The position of the last savepoint.
+  private long pinned;
 
-  long floor;
+  /// The positions at which the latest statement and those that enclose it started, outermost
+  /// first. A statement from before this object started at 0.
+  private final List<Long> starts = new ArrayList<>(2);
 
   /// The open statements, oldest first.
   final List<StatementShards> openStatements = new ArrayList<>(2);
@@ -91,9 +94,25 @@ public abstract sealed class Branches implements Participant
 
   @Override
   public long[] mark(Point point) {
-    pinned = point == Point.SAVEPOINT ? position : pinned;
-    floor = point == Point.STATEMENT ? position : floor;
+    if (point == Point.SAVEPOINT) {
+      pinned = position;
+    } else {
+      int enclosing = transaction.runningStatements();
+      while (starts.size() > enclosing) {
+        starts.removeLast();
+      }
+      starts.addAll(Collections.nCopies(enclosing - starts.size(), 0L));
+      starts.add(position);
+    }
     return new long[] {position};
+  }
+
+  /// Writes the positions between which no rollback will go: the last savepoint or the start of the
+  /// enclosing statement, and the start of the latest statement.
+  MessageWriter writeSettledRange(MessageWriter out) {
+    int last = starts.size() - 1;
+    return out.number(last < 1 ? pinned : Math.max(pinned, starts.get(last - 1)))
+        .number(last < 0 ? 0 : starts.get(last));
   }
 
   RemoteBranch on(int shard) {

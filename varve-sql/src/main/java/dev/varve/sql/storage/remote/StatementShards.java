@@ -84,12 +84,8 @@ public abstract sealed class StatementShards implements ShardAccess
   /// Adds the fields that all such steps have.
   final MessageWriter addOpen(RemoteBranch branch, int step) {
     live.set(branch.shard);
-    return branch
-        .step(step)
-        .number(number)
-        .number(++branches.position)
-        .number(branches.pinned)
-        .number(branches.floor)
+    return branches
+        .writeSettledRange(branch.step(step).number(number).number(++branches.position))
         .flag(context.isNested())
         .time(context.statementStart());
   }

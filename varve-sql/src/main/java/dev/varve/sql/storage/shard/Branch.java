@@ -469,10 +469,10 @@ final class Branch {
     counterpart.context.resumeAfter(counterpart.pausedAt);
   }
 
-  /// Between the last savepoint and the running statement, only the first point is still needed.
-  private void forgetPoints(long savepoint, long statement) {
-    for (int i = points.size() - 1; i > 0 && points.get(i - 1).position > savepoint; i--) {
-      if (points.get(i).position <= statement) {
+  /// No rollback goes between two positions, so only the first point there is still needed.
+  private void forgetPoints(long after, long through) {
+    for (int i = points.size() - 1; i > 0 && points.get(i - 1).position > after; i--) {
+      if (points.get(i).position <= through) {
         points.remove(i);
       }
     }

@@ -76,6 +76,45 @@ class ShardTransactionTest {
     shards.close();
   }
 
+  @Test
+  void a_failure_among_nested_statements_undoes_exactly_its_own_level() {
+    run(
+        session,
+        "CREATE TABLE log (id int NOT NULL, n int CHECK (n % 10 <> 7)) DISTRIBUTE BY (id)");
+    run(
+        session,
+        """
+        CREATE FUNCTION note(id int, n int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO log VALUES (id, n);
+          RETURN n;
+        END $$
+        """);
+    run(
+        session,
+        """
+        CREATE FUNCTION rounds(id int, last int) RETURNS int LANGUAGE plpgsql AS $$ BEGIN
+          FOR round IN 0..last LOOP
+            INSERT INTO log SELECT id, note(id, 100 * g) + 1 FROM generate_series(1, 3) g;
+            BEGIN
+              INSERT INTO log SELECT id, note(id, g) FROM generate_series(1, 5 + round) g;
+            EXCEPTION WHEN check_violation THEN
+            END;
+          END LOOP;
+          RETURN note(id, last);
+        END $$
+        """);
+    run(session, "BEGIN");
+    assertEquals(3, number(session, "SELECT rounds(?, 3)", on[1]));
+    // Four rounds of 6 rows, the blocks of two rounds, and the last row.
+    long kept = 4 * 6 + 10 + 12 + 1;
+    assertEquals(kept, number(session, "SELECT count(*) FROM log"));
+    run(session, "SAVEPOINT before");
+    assertEquals("23514", failure(() -> number(session, "SELECT rounds(?, 7)", on[1])));
+    run(session, "ROLLBACK TO before");
+    run(session, "COMMIT");
+    assertEquals(kept, number(session, "SELECT count(*) FROM log"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {", PRIMARY KEY (id, at))", ")", ") TIMESERIES (at)"})
   void an_insert_leaves_the_check_of_leadership_to_its_commit(String definition) {
