@@ -1,13 +1,18 @@
 package dev.varve.cli;
 
+import dev.varve.cli.console.TemporaryDirectory;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
-/// Uses routines, JSON, text search and time series on a server that records its start-up cache.
+/// Uses routines, JSON, text search, time series and `load` on a server that records its start-up
+/// cache.
 @NullMarked
 final class FeatureTraining {
   private static final List<String> TABLES =
@@ -61,8 +66,9 @@ final class FeatureTraining {
             END LOOP;
           END $$
           """,
-          "UPDATE ticket SET level = level + 1, facts = facts || '{\"seen\": true}' WHERE id <="
-              + " 300",
+          """
+          UPDATE ticket SET level = level + 1, facts = facts || '{"seen": true}' WHERE id <= 300
+          """,
           """
           SELECT facts ->> 'state', sum(part::numeric) FROM ticket,
             jsonb_array_elements_text(facts::text::jsonb -> 'parts') part GROUP BY 1
@@ -86,6 +92,19 @@ final class FeatureTraining {
   /// Throws if any statement fails.
   static void runPass(TrainingServer server, int rounds) throws IOException, SQLException {
     run(server, STATEMENTS, rounds);
+    try (TemporaryDirectory scratch = TemporaryDirectory.make("varve-training")) {
+      load(server, scratch.path().resolve("visit.csv"), "--csv");
+      load(server, scratch.path().resolve("visit.jsonl"), "--json");
+    }
+  }
+
+  /// Loads a table of [AnalyticsTraining] into a copy, which the first call creates.
+  private static void load(TrainingServer server, Path file, String format) throws IOException {
+    try (OutputStream out = Files.newOutputStream(file)) {
+      server.command(out, "sql", format, "SELECT * FROM visit WHERE id <= 10000");
+    }
+    server.command(
+        OutputStream.nullOutputStream(), "load", file.toString(), "--table", "visit_copy");
   }
 
   private static void run(TrainingServer server, List<String> statements, int rounds)

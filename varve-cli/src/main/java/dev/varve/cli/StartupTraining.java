@@ -46,6 +46,11 @@ final class StartupTraining {
 
   /// Runs a command that must succeed.
   static void run(List<String> arguments, OutputStream out) throws IOException {
+    run(arguments, out, Map.of());
+  }
+
+  static void run(List<String> arguments, OutputStream out, Map<String, String> environment)
+      throws IOException {
     Streams streams =
         new Streams(
             InputStream.nullInputStream(),
@@ -55,7 +60,7 @@ final class StartupTraining {
             false,
             false,
             Streams.WIDTH,
-            Map.of());
+            environment);
     if (Main.run(arguments, streams, new Interruption()) != ExitCode.DONE) {
       throw new IOException("varve " + String.join(" ", arguments) + " failed");
     }

@@ -70,6 +70,13 @@ final class TrainingServer implements AutoCloseable {
     }
   }
 
+  /// Runs a command against the server, and throws if it fails.
+  void command(OutputStream out, String... arguments) throws IOException {
+    List<String> words = new ArrayList<>(List.of("-q", "--server", "127.0.0.1:" + port("port")));
+    Collections.addAll(words, arguments);
+    StartupTraining.run(words, out, Map.of("VARVE_PASSWORD", password));
+  }
+
   /// Returns a port by its name in the server's announcement.
   int port(String name) throws IOException {
     Matcher port = Pattern.compile('"' + name + "\":(\\d+)").matcher(announcement);

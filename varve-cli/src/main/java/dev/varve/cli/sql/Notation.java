@@ -123,8 +123,7 @@ public enum Notation {
     int digits = digitsAt(text, 0);
     return switch (this) {
       case BOOLEAN -> digits == 0 && text.length() <= "false".length();
-      case POINT, COMMA ->
-          digits == 0 ? !Character.isLetter(text.charAt(0)) : mayFollowDigits(text, digits);
+      case POINT, COMMA -> mayBeNumber(text);
       case YMD ->
           digits == 4
               ? isAt(text, digits, "-/")
@@ -152,10 +151,15 @@ public enum Notation {
 
   /// After the first digits, the only letter is an exponent's, and the other notation's decimal
   /// separator must start a group.
-  private boolean mayFollowDigits(String text, int at) {
+  private boolean mayBeNumber(String text) {
+    int start = text.charAt(0) == '-' ? 1 : 0;
+    int at = start + digitsAt(text, start);
+    if (at == start) {
+      return !Character.isLetter(text.charAt(0));
+    }
     char next = at < text.length() ? text.charAt(at) : ' ';
     if (next == (this == POINT ? ',' : '.')) {
-      return at <= 3 && digitsAt(text, at + 1) <= 3 && text.length() > at + 3;
+      return at - start <= 3 && digitsAt(text, at + 1) <= 3 && text.length() > at + 3;
     }
     return next == 'e' || next == 'E' || !Character.isLetter(next);
   }
