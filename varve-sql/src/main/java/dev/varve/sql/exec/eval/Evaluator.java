@@ -269,7 +269,7 @@ public abstract class Evaluator {
 
   /// Drops this evaluator's buffers and their charges, but not those of its operands. It stays
   /// usable.
-  public void release() {
+  public void dropBuffers() {
     if (owner != null && !invariant) {
       joinRun(owner);
       owner.functions().charge(-charged);

@@ -28,8 +28,8 @@ final class Like extends Evaluator {
   }
 
   @Override
-  public void release() {
-    super.release();
+  public void dropBuffers() {
+    super.dropBuffers();
     dictionary = null;
     bytes = "";
   }

@@ -70,8 +70,8 @@ final class PerValue extends Evaluator {
   }
 
   @Override
-  public void release() {
-    super.release();
+  public void dropBuffers() {
+    super.dropBuffers();
     reset();
     states = new byte[0];
   }

@@ -48,8 +48,8 @@ final class TextCall extends Evaluator {
   }
 
   @Override
-  public void release() {
-    super.release();
+  public void dropBuffers() {
+    super.dropBuffers();
     Arrays.setAll(operands, _ -> new TextSlices());
   }
 

@@ -74,8 +74,8 @@ final class Filter extends Operator.Pipe {
   }
 
   @Override
-  void release() {
-    super.release();
+  void dropBuffers() {
+    super.dropBuffers();
     buffers.shrink();
     out.detach();
     current = null;

@@ -28,7 +28,7 @@ public abstract class Operator implements Source {
   public abstract void close();
 
   /// Drops the buffers that a closed operator and its inputs keep for the next [#open].
-  void release() {}
+  void dropBuffers() {}
 
   /// Hands the rows over to several threads, or returns null and keeps them. It is called after
   /// [#open] and before [#next]. An operator first checks that it can be copied and then asks its
@@ -96,8 +96,8 @@ public abstract class Operator implements Source {
     }
 
     @Override
-    void release() {
-      input.release();
+    void dropBuffers() {
+      input.dropBuffers();
     }
   }
 

@@ -45,8 +45,8 @@ final class Pipes {
     }
 
     @Override
-    void release() {
-      super.release();
+    void dropBuffers() {
+      super.dropBuffers();
       out.detach();
     }
 
@@ -144,8 +144,8 @@ final class Pipes {
     }
 
     @Override
-    void release() {
-      super.release();
+    void dropBuffers() {
+      super.dropBuffers();
       slice.shrink();
       out.detach();
       batch = null;

@@ -51,8 +51,8 @@ final class Prefilter extends Operator.Pipe {
   }
 
   @Override
-  void release() {
-    rows.release();
+  void dropBuffers() {
+    rows.dropBuffers();
   }
 
   @Override

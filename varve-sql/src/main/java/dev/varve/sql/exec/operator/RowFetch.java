@@ -30,8 +30,8 @@ final class RowFetch extends Operator.Pipe {
   }
 
   @Override
-  void release() {
-    super.release();
+  void dropBuffers() {
+    super.dropBuffers();
     out.shrink();
   }
 

@@ -208,7 +208,7 @@ sealed class SourceScan extends Operator {
   }
 
   @Override
-  void release() {
+  void dropBuffers() {
     out.shrink();
   }
 

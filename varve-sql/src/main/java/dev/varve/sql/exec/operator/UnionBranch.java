@@ -40,8 +40,8 @@ final class UnionBranch extends Operator.Transparent {
             Threshold.RELEASED_BRANCH_ROWS, environment.progress() - opened)) {
       ended = true;
       input.close();
-      input.release();
-      evaluators.forEach(Evaluator::release);
+      input.dropBuffers();
+      evaluators.forEach(Evaluator::dropBuffers);
     }
     return batch;
   }
