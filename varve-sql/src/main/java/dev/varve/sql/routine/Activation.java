@@ -52,6 +52,11 @@ final class Activation {
   @SuppressWarnings("ReferenceEquality")
   Schema schemaOfExpression() {
     SqlTransaction transaction = context.transaction();
+    if (transaction.changesSchema()) {
+      // A rollback to a savepoint could undo the change unnoticed.
+      lastLookup = null;
+      return schema();
+    }
     Schema committed = transaction.store().schema();
     Settings.Mark settings = context.settings().mark();
     Lookup last = lastLookup;

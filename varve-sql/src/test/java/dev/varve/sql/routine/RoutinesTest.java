@@ -77,6 +77,32 @@ class RoutinesTest {
   }
 
   @Test
+  void an_expression_forgets_a_function_that_a_failed_block_replaced() {
+    try (Database database = Database.inMemory();
+        Session session = database.session()) {
+      assertEquals(
+          "[[aba]]",
+          run(
+              session,
+              """
+              CREATE FUNCTION letter() RETURNS text LANGUAGE plpgsql AS 'BEGIN RETURN ''a''; END';
+              CREATE FUNCTION letters() RETURNS text LANGUAGE plpgsql AS $$
+              DECLARE seen text := letter(); BEGIN
+                BEGIN
+                  CREATE OR REPLACE FUNCTION letter() RETURNS text LANGUAGE plpgsql
+                    AS 'BEGIN RETURN ''b''; END';
+                  seen := seen || letter();
+                  RAISE 'undo';
+                EXCEPTION WHEN raise_exception THEN
+                END;
+                RETURN seen || letter();
+              END $$;
+              SELECT letters()
+              """));
+    }
+  }
+
+  @Test
   void nested_calls_do_not_keep_the_memory_of_finished_expressions(@TempDir Path directory) {
     try (Database database =
             Database.owning(Varve.open(directory, StoreOptions.defaults().with("memory", "8MiB")));
