@@ -68,10 +68,6 @@ final class Embedded {
       if (current != schema) {
         return false;
       }
-      return assumed.isEmpty() || assumptionsHold(scope);
-    }
-
-    private boolean assumptionsHold(Scope scope) {
       for (Map.Entry<Integer, SqlType> each : assumed.entrySet()) {
         if (!Conversions.isIdentical(each.getValue(), scope.typeOf(each.getKey()))) {
           return false;

@@ -19,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Binary forms of values.
 public final class ValueCodec {
-  /// A loop over a shorter text is cheaper than a copy.
-  private static final int COMPARED_BYTES_MIN = 48;
-
   /// A longer text is not worth the memory of another copy.
   private static final int COMPARED_BYTES_MAX = 16 << 10;
 
@@ -129,8 +126,7 @@ public final class ValueCodec {
     byte[] bytes = text.getBytes(UTF_8);
     // The JDK copies and compares many characters at a time, which a loop over them does not.
     boolean ascii =
-        bytes.length >= COMPARED_BYTES_MIN
-            && bytes.length <= COMPARED_BYTES_MAX
+        bytes.length <= COMPARED_BYTES_MAX
             && bytes.length == text.length()
             && text.equals(new String(bytes, ISO_8859_1));
     for (int i = 0; !ascii && i < text.length(); i++) {

@@ -40,7 +40,7 @@ final class OutboxRead {
 
   final List<Outbox.Change> changes = new ArrayList<>();
 
-  /// The marks of [#changes], with their values. They are removed fastest in this order.
+  /// The marks of [#changes], with their values, in the order in which they were read.
   final Map<ByteBuffer, byte[]> marks = new LinkedHashMap<>();
 
   /// The marks of those that delete a row.
