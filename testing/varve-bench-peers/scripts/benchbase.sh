@@ -23,11 +23,9 @@ client() {
     > report 2>&1 || { tail -n 30 report >&2 && exit 1; }
 }
 
-echo '| Workload | First round: Varve, tps | PostgreSQL | Ratio | Warm: Varve, tps | PostgreSQL | Ratio |'
-echo '|---|--:|--:|--:|--:|--:|--:|'
+begin_table Workload tps
 for each in $cases; do
   name=${each%:*} scale=${each#*:}
-  rm -f ./*.tps
   for server in varve postgres; do
     sql $server -c "CREATE DATABASE $name"
     client $server --create=true --load=true
@@ -39,10 +37,6 @@ for each in $cases; do
       grep -oE '[0-9.]+ requests/sec \(goodput' report | cut -d' ' -f1 >> $server.tps
     done
   done
-  awk -v row="$name" -v a="$(head -n 1 varve.tps)" -v b="$(head -n 1 postgres.tps)" \
-    -v c="$(median <(tail -n 3 varve.tps))" -v d="$(median <(tail -n 3 postgres.tps))" \
-    'BEGIN {printf "| %s | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |\n", row, a, b, a / b, c, d, c / d}' |
-    tee -a rows
+  add_row "$name" tps
 done
-awk -F '|' '{first += log($5); warm += log($8)}
-  END {printf "| geometric mean | | | %.2f | | | %.2f |\n", exp(first / NR), exp(warm / NR)}' rows
+end_table

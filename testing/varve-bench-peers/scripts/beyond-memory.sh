@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Grows a default table in small transactions to a multiple of the memory, in Varve and in
-# PostgreSQL, and then reads and updates random rows. Prints a Markdown table.
+# Grows a default table in small transactions to a multiple of Varve's heap and of PostgreSQL's
+# buffers, and then reads and updates random rows. Prints a Markdown table.
 #
 # Variables: MEMORY_MB, TIMES, ROW_BYTES, SECONDS_EACH, ROUNDS, and those of postgresql-servers.sh.
 memory=${MEMORY_MB:-128} seconds=${SECONDS_EACH:-5} rounds=${ROUNDS:-3}

@@ -38,6 +38,7 @@ echo "Later loads: Varve $(median leader.seconds) s, PostgreSQL $(median postgre
 sql postgres -c 'VACUUM ANALYZE'
 find_roles
 script=tpcb-like clients=16
+echo "First 5 s of $script with $clients clients: Varve $(tps leader 5) tps, PostgreSQL $(tps postgres 5) tps"
 tps leader "$warmup" > /dev/null
 tps postgres > /dev/null
 

@@ -1,8 +1,7 @@
 # Like postgresql-servers.sh, with a cluster of three nodes. A script may first set $shards.
 first_port=${PORT:-7400}
 start_varve() {
-  # The launcher would build its start-up cache during the measurement.
-  export VARVE_AOT=off VARVE_OPTS=${VARVE_OPTS:--Xms1g -Xmx1g}
+  export VARVE_OPTS=${VARVE_OPTS:--Xms1g -Xmx1g}
   exec "$varve" -d varve cluster local --port "$first_port" \
     --http-port off --pg-port "${port[varve]}" ${shards:+--shards "$shards"} > cluster.log 2>&1
 }

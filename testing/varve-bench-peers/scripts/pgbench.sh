@@ -1,33 +1,33 @@
 #!/usr/bin/env bash
 # Runs pgbench's built-in scripts against Varve and PostgreSQL in alternating rounds, and prints a
-# Markdown table of the medians.
+# Markdown table. The first round of every case runs before the warm-up.
 #
-# Variables: SCALE, SECONDS_EACH, ROUNDS, CASES, and those of postgresql-servers.sh.
+# Variables: SCALE, WARMUP, SECONDS_EACH, ROUNDS, CASES, and those of postgresql-servers.sh.
 . "$(dirname "$0")/postgresql-servers.sh"
 
-scale=${SCALE:-10} seconds=${SECONDS_EACH:-10} rounds=${ROUNDS:-3}
+scale=${SCALE:-10} warmup=${WARMUP:-45} seconds=${SECONDS_EACH:-3} rounds=${ROUNDS:-3}
 cases=${CASES:-$(echo {select-only,tpcb-like}:{simple:1,simple:8,prepared:8})}
 
-tps() {
-  bench "$1" -n -b "$script" -M "$mode" -c "$clients" -T "$seconds" | awk '$1 == "tps" {print $3}'
+# round CASE
+round() {
+  IFS=: read -r script mode clients <<< "$1"
+  for server in varve postgres; do
+    bench $server -n -b "$script" -M "$mode" -c "$clients" -T "$seconds" |
+      awk '$1 == "tps" {print $3}' >> "$server.$1"
+  done
 }
 
 for server in varve postgres; do
   echo "$server: $(bench $server -i -q -s "$scale" 2>&1 | tail -1)" >&2
-  bench $server -n -b select-only -b tpcb-like -c 8 -T $((4 * seconds)) > /dev/null
+done
+for each in $cases; do round "$each"; done
+for mode in simple prepared; do
+  bench varve -n -b select-only -b tpcb-like -M $mode -c 8 -T $((warmup / 2 + 1)) > /dev/null
 done
 
-echo '| Workload | Protocol | Clients | Varve, tps | PostgreSQL, tps | Ratio |'
-echo '|---|---|--:|--:|--:|--:|'
+begin_table 'Script, protocol, clients' tps
 for each in $cases; do
-  IFS=: read -r script mode clients <<< "$each"
-  rm -f ./*.tps
-  tps varve > /dev/null
-  tps postgres > /dev/null
-  for _ in $(seq "$rounds"); do
-    tps varve >> varve.tps
-    tps postgres >> postgres.tps
-  done
-  awk -v row="$script | $mode | $clients" -v a="$(median varve.tps)" -v b="$(median postgres.tps)" \
-    'BEGIN {printf "| %s | %.0f | %.0f | %.2f |\n", row, a, b, a / b}'
+  for _ in $(seq "$rounds"); do round "$each"; done
+  add_row "${each//:/, }" "$each"
 done
+end_table

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
 # Times `pgbench -i` and COPY on Varve and PostgreSQL in alternating rounds, and prints a Markdown
-# table of the medians. The first load of the new servers has a row of its own.
+# table.
 #
 # Variables: SCALE, ROWS, ROUNDS, CASES, and those of postgresql-servers.sh. The vector cases need
 # pgvector, and are skipped without it.
 . "$(dirname "$0")/postgresql-servers.sh"
 
-scale=${SCALE:-10} rows=${ROWS:-1000000} rounds=${ROUNDS:-3}
+scale=${SCALE:-10} rows=${ROWS:-1000000} rounds=${ROUNDS:-4}
 cases=${CASES:-$(echo narrow:{text,csv,binary}:none narrow:text:{key,indexes} \
   wide:{text,csv,binary}:none wide:text:indexes vector:{text,binary}:key)}
 
@@ -41,24 +41,15 @@ timed() {
   echo $(((${EPOCHREALTIME/[.,]/} - ${start/[.,]/}) / 1000)) >> "$1.ms"
 }
 
-report() {
-  awk -v row="$1" -v a="$(median varve.ms)" -v b="$(median postgres.ms)" \
-    'BEGIN {printf "| %s | %d | %d | %.2f |\n", row, a, b, b / a}'
-  rm ./*.ms
-}
-
 initialize() {
   bench "$1" -i -q -s "$scale" 2> report || { cat report >&2 && exit 1; }
 }
 
-echo '| Load | Varve, ms | PostgreSQL, ms | Speed-up |'
-echo '|---|--:|--:|--:|'
-for server in varve postgres; do timed $server initialize $server; done
-report "\`pgbench -i -s $scale\`, new server"
+begin_table Load ms
 for _ in $(seq "$rounds"); do
   for server in varve postgres; do timed $server initialize $server; done
 done
-report "\`pgbench -i -s $scale\`"
+add_row "\`pgbench -i -s $scale\`" ms
 
 for each in $cases; do
   IFS=: read -r shape format indexed <<< "$each"
@@ -79,5 +70,6 @@ for each in $cases; do
     done
     cmp varve.sum postgres.sum
   done
-  report "\`COPY\`, $shape, $format, ${indexed/none/no index}"
+  add_row "\`COPY\`, $shape, $format, ${indexed/none/no index}" ms
 done
+end_table

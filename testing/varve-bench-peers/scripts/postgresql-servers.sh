@@ -62,3 +62,26 @@ sql() {
 median() {
   sort -n "$1" | awk '{all[NR] = $1} END {print all[int((NR + 1) / 2)]}'
 }
+
+# begin_table TITLE UNIT: starts a table of the first round and the later ones. The unit is tps or ms.
+begin_table() {
+  unit=$2
+  echo "| $1 | First round: Varve, $unit | PostgreSQL | Ratio | Warm: Varve, $unit | PostgreSQL | Ratio |"
+  echo '|---|--:|--:|--:|--:|--:|--:|'
+}
+
+# add_row LABEL NAME: takes the rounds from the files varve.NAME and postgres.NAME, and deletes them.
+# A ratio is Varve's speed as a multiple of PostgreSQL's.
+add_row() {
+  awk -v row="$1" -v unit="$unit" -v a="$(head -n 1 "varve.$2")" -v b="$(head -n 1 "postgres.$2")" \
+    -v c="$(median <(sed 1d "varve.$2"))" -v d="$(median <(sed 1d "postgres.$2"))" '
+    function ratio(ours, theirs) { return unit == "ms" ? theirs / ours : ours / theirs }
+    BEGIN {printf "| %s | %.0f | %.0f | %.2f | %.0f | %.0f | %.2f |\n", row, a, b, ratio(a, b), c, d, ratio(c, d)}' |
+    tee -a rows
+  rm "varve.$2" "postgres.$2"
+}
+
+end_table() {
+  awk -F '|' '{first += log($5); warm += log($8)}
+    END {printf "| geometric mean | | | %.2f | | | %.2f |\n", exp(first / NR), exp(warm / NR)}' rows
+}

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Runs a TPC-C-like mix against Varve and PostgreSQL in alternating rounds, checks both databases,
-# and prints a Markdown table of the medians. docs/benchmarks/postgresql.md describes the workload.
+# and prints a Markdown table. docs/benchmarks/postgresql.md describes the workload.
 #
 # Variables: WAREHOUSES, WARMUP, SECONDS_EACH, ROUNDS, CLIENTS, and those of postgresql-servers.sh.
 . "$(dirname "$0")/postgresql-servers.sh"
 
 warehouses=${WAREHOUSES:-4} warmup=${WARMUP:-60} seconds=${SECONDS_EACH:-5} rounds=${ROUNDS:-3}
+counts=${CLIENTS:-1 8}
 
 # pgbench has no loops, so this repeats the lines between `-- repeat N` and `-- end`.
 unroll() {
@@ -28,6 +29,11 @@ tps() {
   awk '$1 == "tps" {print $3}' report
 }
 
+# round CLIENTS
+round() {
+  for server in varve postgres; do tps $server "$1" "$seconds" >> "$server.$1"; done
+}
+
 for server in varve postgres; do
   sql $server -f "$scripts/tpcc/schema.sql"
   for warehouse in $(seq "$warehouses"); do
@@ -35,20 +41,16 @@ for server in varve postgres; do
   done
   sql $server -c 'VACUUM ANALYZE'
 done
+for clients in $counts; do round "$clients"; done
 tps varve 8 "$warmup" > /dev/null
 tps postgres 8 $((warmup / 8 + 1)) > /dev/null
 
-echo '| Clients | Varve, tps | PostgreSQL, tps | Ratio |'
-echo '|--:|--:|--:|--:|'
-for clients in ${CLIENTS:-1 8}; do
-  rm -f ./*.tps
-  for _ in $(seq "$rounds"); do
-    tps varve "$clients" "$seconds" >> varve.tps
-    tps postgres "$clients" "$seconds" >> postgres.tps
-  done
-  awk -v row="$clients" -v a="$(median varve.tps)" -v b="$(median postgres.tps)" \
-    'BEGIN {printf "| %s | %.0f | %.0f | %.2f |\n", row, a, b, a / b}'
+begin_table Clients tps
+for clients in $counts; do
+  for _ in $(seq "$rounds"); do round "$clients"; done
+  add_row "$clients" "$clients"
 done
+end_table
 
 for server in varve postgres; do
   violated=$(sql $server -f "$scripts/tpcc/check.sql")

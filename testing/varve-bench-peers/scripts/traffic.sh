@@ -4,7 +4,6 @@
 # Markdown table.
 #
 # Variables: ROWS, ROUNDS, and those of postgresql-servers.sh.
-export VARVE_AOT=off
 . "$(dirname "$0")/postgresql-servers.sh"
 
 rows=${ROWS:-1000000} rounds=${ROUNDS:-3}

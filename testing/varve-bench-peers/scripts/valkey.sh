@@ -55,7 +55,7 @@ cpu() {
 
 millis() { echo $(($(date +%s%N) / 1000000)); }
 
-# rounds COMMAND...: measures both servers in turn. Round 0 warms them up and is not counted.
+# rounds COMMAND...: measures both servers in turn. Round 0 is kept apart from the warm ones.
 rounds() {
   for round in $(seq 0 "${ROUNDS:-3}"); do
     for pipeline in 16 1; do
@@ -92,8 +92,6 @@ cold() {
 }
 
 speed() {
-  # The packages come with a start-up cache, which other installations build after a while.
-  [ -n "${VARVE_AOT:-}" ] || VARVE_AOT=install "$varve" serve >/dev/null 2>&1
   start_varve
   local pid=$!
   start_valkey
@@ -103,16 +101,19 @@ speed() {
   rounds "${fixed[@]}"
   local resident="| ${fixed[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
   rounds "${growing[@]}"
-  echo '| Command | Pipeline | Varve, requests/s | p99, ms | CPU, µs | Valkey, requests/s | p99, ms | CPU, µs | Ratio of rates | Valkey ÷ Varve, CPU |'
-  echo '|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|'
+  echo '| Command | Pipeline | Varve, requests/s | p99, ms | CPU, µs | Valkey, requests/s | p99, ms | CPU, µs | Ratio of rates | Valkey ÷ Varve, CPU | Ratio in the first round |'
+  echo '|---|--:|--:|--:|--:|--:|--:|--:|--:|--:|--:|'
   for pipeline in 1 16; do
     for test in "${fixed[@]}" "${growing[@]}"; do
       results=$work/1-$test-$pipeline
       echo "$test $pipeline $(median "$results-$port") $(median "$results-$port.nanos")" \
-        "$(median "$results-$peer_port") $(median "$results-$peer_port.nanos")"
+        "$(median "$results-$peer_port") $(median "$results-$peer_port.nanos")" \
+        "$(median "$work/0-$test-$pipeline-$port") $(median "$work/0-$test-$pipeline-$peer_port")"
     done
-  done | awk '{ printf "| `%s` | %d | %d | %.1f | %.1f | %d | %.1f | %.1f | %.2f | %.2f |\n",
-    toupper($1), $2, $3, $4, $5 / 1000, $6, $7, $8 / 1000, $3 / $6, $8 / $5 }'
+  done | awk '{ printf "| `%s` | %d | %d | %.1f | %.1f | %d | %.1f | %.1f | %.2f | %.2f | %.2f |\n",
+    toupper($1), $2, $3, $4, $5 / 1000, $6, $7, $8 / 1000, $3 / $6, $8 / $5, $9 / $11
+    rate += log($3 / $6); cpu += log($8 / $5); first += log($9 / $11) }
+    END { printf "| geometric mean | | | | | | | | %.2f | %.2f | %.2f |\n", exp(rate / NR), exp(cpu / NR), exp(first / NR) }'
   printf '\n| Resident MiB after | Varve | peak | Valkey | peak |\n|---|--:|--:|--:|--:|\n%s\n' "$resident"
   [ ${#growing[@]} = 0 ] || echo "| ${growing[*]} | $(memory "$pid") | $(memory "$peer_pid") |"
   kill "$pid" "$peer_pid"

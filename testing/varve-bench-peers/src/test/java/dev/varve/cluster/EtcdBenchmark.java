@@ -48,6 +48,11 @@ final class EtcdBenchmark {
 
       fill(LoadClient.Etcd::new, etcd.leaderPort());
       fill(LoadClient.Resp::new, cluster.port(cluster.awaitHealthy()));
+      for (Case each : CASES) {
+        System.out.printf(
+            "first round: %s  Varve %d/s  etcd %d/s%n",
+            each, ours.apply(each).perSecond(), theirs.apply(each).perSecond());
+      }
       for (int round = 0; round < Integer.getInteger("warmups", 15); round++) {
         System.out.println(
             "warm-up: " + CASES.stream().map(ours).map(LoadClient.Result::perSecond).toList());

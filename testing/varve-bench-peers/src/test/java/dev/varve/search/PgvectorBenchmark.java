@@ -159,6 +159,7 @@ public final class PgvectorBenchmark {
       build();
     }
     size();
+    firstQueries();
     List<List<Long>> truth = nearest(_ -> true);
     for (int beam : BEAMS) {
       search("`ef_search` " + beam, beam, "", truth);
@@ -168,6 +169,21 @@ public final class PgvectorBenchmark {
     if (Boolean.getBoolean("forms")) {
       forms();
     }
+  }
+
+  /// Times one pass over the queries, without a warm-up.
+  private void firstQueries() throws Exception {
+    List<String> texts = data.queries().stream().map(Values::toText).toList();
+    time(
+        "the first " + texts.size() + " queries",
+        1,
+        server -> SearchBenchmark.execute(server, "SET hnsw.ef_search = " + BEAMS.getFirst()),
+        server -> {
+          Function<String, List<Long>> search = topTen(server, "");
+          for (String text : texts) {
+            var _ = search.apply(text);
+          }
+        });
   }
 
   /// Prints the time of other forms of a query, as a multiple of that of the plain top ten.
@@ -349,11 +365,7 @@ public final class PgvectorBenchmark {
     List<Function<String, List<Long>>> searches = new ArrayList<>();
     for (Connection server : servers) {
       SearchBenchmark.execute(server, "SET hnsw.ef_search = " + beam);
-      PreparedStatement query =
-          server.prepareStatement(
-              "SELECT id FROM t %s ORDER BY v %s ?::vector LIMIT 10"
-                  .formatted(filter, data.operator()));
-      searches.add(text -> SearchBenchmark.ids(query, text));
+      searches.add(topTen(server, filter));
     }
     List<String> texts = data.queries().stream().map(Values::toText).toList();
     // The JIT compiler needs some seconds for Varve's first queries.
@@ -370,6 +382,15 @@ public final class PgvectorBenchmark {
       cells.add(String.format(Locale.ROOT, "%,.0f/s at %.3f", rates[i], recall / texts.size()));
     }
     print(label, cells, rates[0] / rates[rates.length - 1]);
+  }
+
+  private Function<String, List<Long>> topTen(Connection server, String filter)
+      throws SQLException {
+    PreparedStatement query =
+        server.prepareStatement(
+            "SELECT id FROM t %s ORDER BY v %s ?::vector LIMIT 10"
+                .formatted(filter, data.operator()));
+    return text -> SearchBenchmark.ids(query, text);
   }
 
   private void print(String label, List<String> cells, double ratio) {
