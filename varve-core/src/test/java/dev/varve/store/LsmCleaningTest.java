@@ -2,12 +2,11 @@ package dev.varve.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.varve.base.Background;
 import dev.varve.base.Clock;
 import dev.varve.base.InlineBackground;
+import dev.varve.format.StoreFileName;
 import dev.varve.fs.CrashImage;
 import dev.varve.fs.FaultFileSystem;
 import dev.varve.fs.FileOperation;
@@ -21,10 +20,12 @@ import dev.varve.kv.Keyspace;
 import dev.varve.kv.KeyspaceOptions;
 import dev.varve.kv.Store;
 import dev.varve.kv.StoreOptions;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -60,73 +61,9 @@ final class LsmCleaningTest {
     }
   }
 
-  /**
-   * Has another thread flush when this one is about to look for orphans, and holds that one where
-   * its manifest has got a name but is not the newest yet.
-   */
-  private static final class Flushing {
-    private final AtomicReference<Throwable> failure = new AtomicReference<>();
-    private final CountDownLatch looked = new CountDownLatch(1);
-    private @Nullable Store store;
-    private @Nullable Thread thread;
-    private volatile boolean renamed;
-
-    void before(FileOperation operation) {
-      if (Thread.currentThread() == thread) {
-        beforeFlushing(operation);
-      } else if (operation.kind() == FileOperation.Kind.EXISTS
-          && operation.path().toString().contains("ks-")) {
-        // An engine lists its files by checking that each exists.
-        begin();
-      } else if (operation.kind() == FileOperation.Kind.CREATE) {
-        looked.countDown();
-      }
-    }
-
-    private void beforeFlushing(FileOperation operation) {
-      if (renamed && operation.kind() == FileOperation.Kind.SYNC_DIRECTORY) {
-        try {
-          looked.await();
-        } catch (InterruptedException e) {
-          failure.set(e);
-        }
-      }
-      renamed |=
-          operation.kind() == FileOperation.Kind.RENAME
-              && operation.path().toString().contains(".manifest");
-    }
-
-    /** Waits until the flush is held, or waits for what this thread holds. */
-    private void begin() {
-      Store open = store;
-      if (open == null) {
-        return;
-      }
-      store = null;
-      Thread flushing =
-          Thread.ofPlatform()
-              .uncaughtExceptionHandler((t, e) -> failure.set(e))
-              .unstarted(open::flush);
-      thread = flushing;
-      flushing.start();
-      for (int looks = 0; looks < LOOKS_MAX && flushing.isAlive(); looks++) {
-        looks = flushing.getState() == Thread.State.RUNNABLE ? 0 : looks;
-        LockSupport.parkNanos(NAP_NANOS);
-      }
-    }
-
-    void end() throws InterruptedException {
-      looked.countDown();
-      assertNotNull(thread);
-      thread.join();
-      assertNull(failure.get());
-      assertTrue(renamed, "no manifest was put in place");
-    }
-  }
-
   @Test
   @Tag("slow")
-  void a_manifest_that_is_being_put_in_place_is_no_orphan() throws Exception {
+  void orphans_are_deleted_before_a_new_manifest_could_be_taken_for_one() throws Exception {
     MemoryFileSystem left;
     try (Store store = open(fs)) {
       // Each load is an edit: the manifest is longer than it should be.
@@ -141,15 +78,36 @@ final class LsmCleaningTest {
       // A closing would put a short one in its place.
       left = fs.kill();
     }
-    Flushing flushing = new Flushing();
-    try (Store store = openIdle(new FaultFileSystem(left, flushing::before))) {
-      flushing.store = store;
+    Path orphan = StoreFixture.DIRECTORY.resolve(manifestOf(left) + StoreFileName.TEMPORARY_SUFFIX);
+    left.create(orphan).close();
+    List<String> events = new ArrayList<>();
+    FileSystem watched =
+        new FaultFileSystem(
+            left,
+            operation -> {
+              if (operation.kind() == FileOperation.Kind.DELETE
+                  && operation.path().equals(orphan)) {
+                events.add("orphan deleted");
+              } else if (operation.kind() == FileOperation.Kind.CREATE
+                  && operation.path().toString().contains(".manifest")) {
+                events.add("manifest created");
+              }
+            });
+    try (Store store = openIdle(watched)) {
+      store.flush();
+      assertEquals(List.of("orphan deleted", "manifest created"), events);
       load(store.keyspace("k"), LOADS);
-      flushing.end();
       try (Store recovered = open(left.kill())) {
         assertEquals(LOADS + 1, recovered.keyspace("k").count());
       }
     }
+  }
+
+  private static String manifestOf(FileSystem files) throws IOException {
+    return files.list(StoreFixture.DIRECTORY).stream()
+        .filter(name -> name.endsWith(".manifest"))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Drops the keyspace, on another thread, when its manifest is about to be synced. */
