@@ -254,6 +254,8 @@ public final class Lifetime {
       } catch (AssertionError e) {
         journal.find(task.name() + ": " + e.getMessage());
         return;
+      } catch (InterruptedException e) {
+        throw e;
       } catch (Exception e) {
         if (!journal.excuses(task.name(), began)
             && !(plan.cluster() && Client.followsLeader(e) && retries++ < 3)) {

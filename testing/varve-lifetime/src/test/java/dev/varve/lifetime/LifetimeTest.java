@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("acceptance")
 final class LifetimeTest {
   @Test
-  @Timeout(900)
+  @Timeout(value = 900, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   void two_minutes_of_maintenance_and_faults_lose_nothing(
       @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory) throws Exception {
     Path archive = Path.of(System.getProperty("varve.archive"));
