@@ -29,7 +29,8 @@ public final class Site implements AutoCloseable {
   private final boolean favoursBase;
   private final AtomicInteger lastPort = new AtomicInteger(new Random().nextInt(13_000, 15_000));
 
-  /// @param favoursBase whether processes that stand for other machines get a low priority
+  /// @param favoursBase whether the base gets the start-up cache of an installed server, and
+  ///   processes that stand for other machines get a low priority
   public Site(Journal journal, Path directory, Path archive, boolean favoursBase) throws Exception {
     this.favoursBase = favoursBase;
     this.journal = journal;
@@ -43,6 +44,11 @@ public final class Site implements AutoCloseable {
         new SeaweedFs(
             Files.createDirectories(directory.resolve("objects")),
             "-master.maxParallelVacuumPerServer=" + (favoursBase ? 1 : 16));
+    if (favoursBase) {
+      ProcessBuilder install = varve(null, "serve", "");
+      install.environment().put("VARVE_AOT", "install");
+      run(install);
+    }
   }
 
   /// Returns a free port below the ephemeral range, so that no client takes it during a restart.
@@ -71,7 +77,7 @@ public final class Site implements AutoCloseable {
                 "VARVE_JAVA",
                 System.getProperty("java.home"),
                 "VARVE_AOT",
-                "off",
+                favoursBase ? "installed" : "off",
                 "VARVE_SYNC_PASSWORD",
                 "secret",
                 "VARVE_OPTS",
@@ -89,6 +95,7 @@ public final class Site implements AutoCloseable {
   void markRemote(ProcessBuilder builder) {
     if (favoursBase) {
       builder.command().addFirst("nice");
+      builder.environment().put("VARVE_AOT", "off");
     }
   }
 
