@@ -73,10 +73,10 @@ final class Fields {
   private int skipEscapes(int from, int to) {
     int at = from;
     while (at < to && bytes[at] != delimiter) {
-      at += bytes[at] == '\\' ? 2 : 1;
+      at = nextStop(bytes, at + 2, to);
     }
-    ends[count] = Math.min(at, to);
-    return ends[count];
+    ends[count] = at;
+    return at;
   }
 
   /// Returns the offset of the byte that ends the field.
@@ -144,10 +144,10 @@ final class Fields {
 
   private void unescape(int field) {
     int limit = ends[field];
-    int end = starts[field];
+    int end = nextStop(bytes, starts[field], limit);
     for (int from = end; from < limit; ) {
       int value = bytes[from++];
-      if (value == '\\' && from < limit) {
+      if (from < limit) {
         boolean hex =
             bytes[from] == 'x' && from + 1 < limit && Character.digit(bytes[from + 1], 16) >= 0;
         if (hex || Character.digit(bytes[from], 8) >= 0) {
@@ -166,6 +166,11 @@ final class Fields {
         }
       }
       bytes[end++] = (byte) value;
+      // A delimiter within the field follows a backslash, so the next stop is an escape.
+      int plain = nextStop(bytes, from, limit) - from;
+      System.arraycopy(bytes, from, bytes, end, plain);
+      from += plain;
+      end += plain;
     }
     ends[field] = end;
   }
