@@ -32,6 +32,7 @@ final class ServerTraining {
       for (int pass = 0; pass < passes; pass++) {
         redis.runPass(requests);
         sql.runPass(requests / 2);
+        sql.copy(Math.ceilDiv(requests, 160));
         sql.analyze(Math.ceilDiv(requests, 1600));
         FeatureTraining.runPass(server, Math.ceilDiv(requests, 2400));
         server.fetch("/metrics");

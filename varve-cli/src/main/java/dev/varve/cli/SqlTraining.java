@@ -1,5 +1,7 @@
 package dev.varve.cli;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -8,12 +10,15 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.NullMarked;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /// The PostgreSQL clients of the [ServerTraining]: the short statements of an application, with
 /// common types, in each form of the protocol, and with contention for rows.
@@ -34,7 +39,10 @@ final class SqlTraining {
         customer bigint REFERENCES customer, placed timestamptz DEFAULT now(), note text);
       CREATE TABLE stock (shop int, item int, count smallint CHECK (count >= 0), PRIMARY KEY (shop, item));
       CREATE TABLE journal (customer int, amount int, at timestamp);
+      CREATE TABLE receipt (id bigint PRIMARY KEY, customer int, amount numeric, issued timestamptz,
+        token uuid, address text, image bytea);
       CREATE INDEX ON purchase (customer, id);
+      CREATE INDEX ON receipt (customer);
       INSERT INTO shop SELECT g, 'shop ' || g FROM generate_series(0, 7) g;
       INSERT INTO customer SELECT g, g % 8, 'name ' || g, g, g / 3.0, true, md5(g::text)::uuid,
         jsonb_build_object('n', g) FROM generate_series(0, 4999) g;
@@ -66,8 +74,19 @@ final class SqlTraining {
               + " 2",
           "DELETE FROM purchase WHERE id = ?");
 
+  /// Takes the first id of a batch, and its number of further rows.
+  private static final String RECEIPTS =
+      """
+      COPY (SELECT %d + g, g * 7919 %% 5000, g * 1.25, now(), md5(g::text)::uuid,
+        CASE WHEN g %% 5 > 0 THEN E'street\\ntown ' || g END, decode(repeat(md5(g::text), g), 'hex')
+        FROM generate_series(0, %d) g) TO STDOUT
+      """;
+
+  private static final int RECEIPTS_PER_BATCH = 64;
+
   private final TrainingServer server;
   private final SplittableRandom seeds = new SplittableRandom(1);
+  private int receipts;
 
   SqlTraining(TrainingServer server) {
     this.server = server;
@@ -110,6 +129,20 @@ final class SqlTraining {
         for (String sql : AnalyticsTraining.QUERIES.split(";", -1)) {
           statement.execute(sql);
         }
+      }
+    }
+  }
+
+  /// Copies rows out and in again in the text format, as a dump and its restore do.
+  void copy(int batches) throws IOException, SQLException {
+    try (Connection connection = server.connect("")) {
+      CopyManager copies = connection.unwrap(PGConnection.class).getCopyAPI();
+      for (int batch = 0; batch < batches; batch++) {
+        ByteArrayOutputStream rows = new ByteArrayOutputStream();
+        copies.copyOut(
+            String.format(Locale.ROOT, RECEIPTS, receipts, RECEIPTS_PER_BATCH - 1), rows);
+        copies.copyIn("COPY receipt FROM STDIN", new ByteArrayInputStream(rows.toByteArray()));
+        receipts += RECEIPTS_PER_BATCH;
       }
     }
   }
