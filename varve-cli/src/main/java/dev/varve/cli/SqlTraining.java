@@ -74,14 +74,6 @@ final class SqlTraining {
               + " 2",
           "DELETE FROM purchase WHERE id = ?");
 
-  /// Takes the first id of a batch, and its number of further rows.
-  private static final String RECEIPTS =
-      """
-      COPY (SELECT %d + g, g * 7919 %% 5000, g * 1.25, now(), md5(g::text)::uuid,
-        CASE WHEN g %% 5 > 0 THEN E'street\\ntown ' || g END, decode(repeat(md5(g::text), g), 'hex')
-        FROM generate_series(0, %d) g) TO STDOUT
-      """;
-
   private static final int RECEIPTS_PER_BATCH = 64;
 
   private final TrainingServer server;
@@ -140,7 +132,16 @@ final class SqlTraining {
       for (int batch = 0; batch < batches; batch++) {
         ByteArrayOutputStream rows = new ByteArrayOutputStream();
         copies.copyOut(
-            String.format(Locale.ROOT, RECEIPTS, receipts, RECEIPTS_PER_BATCH - 1), rows);
+            String.format(
+                Locale.ROOT,
+                """
+                COPY (SELECT %d + g, g * 7919 %% 5000, g * 1.25, now(), md5(g::text)::uuid,
+                  CASE WHEN g %% 5 > 0 THEN E'street\\ntown ' || g END,
+                  decode(repeat(md5(g::text), g), 'hex') FROM generate_series(0, %d) g) TO STDOUT
+                """,
+                receipts,
+                RECEIPTS_PER_BATCH - 1),
+            rows);
         copies.copyIn("COPY receipt FROM STDIN", new ByteArrayInputStream(rows.toByteArray()));
         receipts += RECEIPTS_PER_BATCH;
       }

@@ -57,9 +57,8 @@ public final class Lifetime {
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime()
         .addShutdownHook(
-            new Thread(
-                () ->
-                    ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+            new Thread(() ->
+                ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     List<String> findings =
         run(
             Plan.ofProperties(),
@@ -90,13 +89,12 @@ public final class Lifetime {
     Path parent = plan.volume() == null ? site.directory : plan.volume();
     List<Daemon> daemons =
         (plan.cluster() ? Stream.of("node1", "node2", "node3") : Stream.of("base"))
-            .map(
-                name ->
-                    new Daemon(
-                        site,
-                        parent.resolve(name),
-                        Daemon.Role.MAIN,
-                        "-Xmx" + plan.heap() + "m -Dvarve.maxOpenFiles=128 " + plan.jvmOptions()))
+            .map(name ->
+                new Daemon(
+                    site,
+                    parent.resolve(name),
+                    Daemon.Role.MAIN,
+                    "-Xmx" + plan.heap() + "m -Dvarve.maxOpenFiles=128 " + plan.jvmOptions()))
             .toList();
     Path store = Files.createDirectory(daemons.getFirst().store);
     try (ZipInputStream zip =
@@ -166,14 +164,13 @@ public final class Lifetime {
   private Thread spawn(String name, Maintenance.Work work) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                work.run();
-              } catch (Exception | AssertionError e) {
-                journal.find(name + ": " + e);
-              }
-            });
+        .start(() -> {
+          try {
+            work.run();
+          } catch (Exception | AssertionError e) {
+            journal.find(name + ": " + e);
+          }
+        });
   }
 
   private double timeAt(double share) {
